@@ -17,7 +17,7 @@ from benchmarks import page
 from benchmarks.process import run
 from benchmarks.questions import HELD_OUT, arguments_of
 from benchmarks.recording import Recording, load
-from conclave.runs.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import EXPLORER
 
 MAX_SECONDS = 90
 MAX_SLOWDOWN = 1.3

@@ -14,14 +14,14 @@ from typing import Any
 from unittest.mock import patch
 
 from benchmarks import page
-from conclave.actors.sandbox import without_collector
 from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import instantiate, parse_parameters
-from conclave.programs.live.binding import LiveSystem, live_behavior
-from conclave.programs.live.simulation import LONG_RUN, LiveSimulation
-from conclave.programs.machine.scheduler import Machine
-from conclave.programs.process import ServerProcess
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
+from conclave.systems.actors.sandbox import without_collector
+from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.live.simulation import LONG_RUN, LiveSimulation
+from conclave.systems.programs.machine.scheduler import Machine
+from conclave.systems.programs.process import ServerProcess
 
 CONFIGURATIONS = (
     "examples/redis_lock.py n=2 crashes=1 restarts=1",

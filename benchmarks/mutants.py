@@ -16,10 +16,10 @@ from functools import partial
 
 from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
+from conclave.engines.smt.effort import BOUNDED, METHODS
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
-from conclave.smt.effort import BOUNDED, METHODS
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
 from tests.models.caught import CAUGHT, Catch
 
 MEMORY = 4 << 30

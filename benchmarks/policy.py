@@ -15,10 +15,10 @@ from benchmarks.default import Row, print_rows
 from benchmarks.questions import HELD_OUT
 from benchmarks.recording import Recording, load
 from conclave.base.scheduler import Scheduler
+from conclave.checking.adapters.auto.race import Entrant, Race
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.race import Entrant, Race
-from conclave.runs.engine_names import EVERY_N, EXPLORER
-from conclave.smt.effort import INDUCTION
+from conclave.engines.smt.effort import INDUCTION
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 
 CORES = 2
 SPEED_UP = 1.5

@@ -21,16 +21,16 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.worker import Worker, wait_for_message
+from conclave.checking.adapters.auto.worker import Answer, start_engine
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.worker import Answer, start_engine
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
 from conclave.command.main import build_parser
 from conclave.language.parameter_text import instantiate, parse_parameters
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 
 FILE = Path(__file__).with_name("recordings.jsonl")
 MAX_SECONDS = 25.0

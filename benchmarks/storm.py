@@ -22,13 +22,13 @@ import numpy as np
 
 from benchmarks import page
 from conclave.checking.quantitative.probabilities import compute_chances
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.run_graph import RunGraph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.probability.mdp import ModelMdp
+from conclave.engines.probability.queries import ReachabilityQuery
+from conclave.engines.search.exploration import explore
 from conclave.models.randomized import Randomized
-from conclave.probability.mdp import ModelMdp
-from conclave.probability.queries import ReachabilityQuery
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
+from conclave.semantics.requests.request import Request
 
 T = TypeVar("T")
 

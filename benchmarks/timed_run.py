@@ -16,26 +16,26 @@ from typing import Any
 
 IMPORTS = "imports"
 PHASES = {
-    "conclave.frontend.lowering": {"lower": "lowering"},
-    "conclave.compiler.compile": {"compile_model": "compiling to expressions"},
-    "conclave.checking.engines.por.verdicts": {"ReducedCheck._with_reduction": "partial-order reduction"},
-    "conclave.native.compiled": {"NativeSystem.__init__": "writing LLVM IR"},
-    "conclave.native.jit": {"_compile": "LLVM"},
-    "conclave.search.memory.sleep_sets": {"footprints_of": "sleep sets", "LabelKinds.learn": "sleep sets"},
-    "conclave.search.symmetry.symmetry_reduction": {"SymmetryReduction._quotient": "symmetry"},
-    "conclave.search.memory.memory_search": {
+    "conclave.semantics.frontend.lowering": {"lower": "lowering"},
+    "conclave.semantics.compiler.compile": {"compile_model": "compiling to expressions"},
+    "conclave.checking.adapters.por.verdicts": {"ReducedCheck._with_reduction": "partial-order reduction"},
+    "conclave.semantics.native.compiled": {"NativeSystem.__init__": "writing LLVM IR"},
+    "conclave.semantics.native.jit": {"_compile": "LLVM"},
+    "conclave.engines.search.memory.sleep_sets": {"footprints_of": "sleep sets", "LabelKinds.learn": "sleep sets"},
+    "conclave.engines.search.symmetry.symmetry_reduction": {"SymmetryReduction._quotient": "symmetry"},
+    "conclave.engines.search.memory.memory_search": {
         "MemorySearch.__init__": "growing tables",
         "MemorySearch.advance": "growing tables",
         "MemorySearch._explore": "search",
     },
     "conclave.checking.verdicts.states": {"exploration_result": "verdicts"},
-    "conclave.audit.by_coverage": {"audit_search": "audit"},
-    "conclave.search.memory.state_graph": {"build_graph": "state graph"},
-    "conclave.checking.engines.explorer.graph_analysis": {"analyze_graph": "temporal properties"},
+    "conclave.engines.audit.by_coverage": {"audit_search": "audit"},
+    "conclave.engines.search.memory.state_graph": {"build_graph": "state graph"},
+    "conclave.checking.adapters.explorer.graph_analysis": {"analyze_graph": "temporal properties"},
 }
 """By module: the functions, each with its phase. A phase does not include the phases that it calls."""
 
-_POOL = "conclave.search.memory.thread_pool"
+_POOL = "conclave.engines.search.memory.thread_pool"
 
 
 class _Clocks(threading.local):

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.horizon import rules_of
 
 

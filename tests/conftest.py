@@ -90,4 +90,4 @@ def small_heap() -> Iterator[None]:
 def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the search for hidden state in actors, which takes a second per check, in tests of something else."""
     if not random_cases.is_full:
-        monkeypatch.setattr("conclave.actors.audit._BASE_BUDGET", 2_000)
+        monkeypatch.setattr("conclave.systems.actors.audit._BASE_BUDGET", 2_000)

@@ -6,9 +6,9 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.transitions.system import TransitionSystem
 
 
 class UpToHorizon(Interpreter):

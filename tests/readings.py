@@ -11,15 +11,15 @@ from typing import Any
 
 import z3
 
+from conclave.command.reports.standalone import javascript
+from conclave.engines.smt.encoding import Encoding, Substitution
 from conclave.language.model import State
-from conclave.native.compiled import compile_native
-from conclave.reports.standalone import javascript
-from conclave.runs.interpreter import Interpreter
-from conclave.smt.encoding import Encoding, Substitution
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.system import CellState, Instance, TransitionSystem
-from tests.native.calling import native_steps
-from tests.smt.states import assignment
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
+from tests.engines.smt.states import assignment
+from tests.semantics.native.calling import native_steps
 
 Steps = dict[str, State | None]
 """The enabled steps by name, each with the state after it; None for a model error."""

@@ -5,7 +5,7 @@ from runpy import run_path
 from benchmarks import brief
 from benchmarks.cases import BENCHMARKS, RECORDED_LEADS
 from benchmarks.peers import Measurement
-from conclave.runs.widened_model import has_within
+from conclave.semantics.traces.widened_model import has_within
 
 (KRAFT,) = (case for case in BENCHMARKS if case.name.startswith("KRaft"))
 

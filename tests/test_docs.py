@@ -30,9 +30,9 @@ from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
+from conclave.command.reports.evidence import trace_caption
+from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.language.model import Model
-from conclave.reports.evidence import trace_caption
-from conclave.reports.sequence.svg import sequence_svg
 from tests import random_cases
 from tests.published.test_counts import FILES as PUBLISHED
 

@@ -17,12 +17,12 @@ from conclave.checking.loading.find_model import find_model, name_of, shipped_mo
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.election import Election
 from conclave.language.parameter_text import instantiate, parameters_from_keywords
-from conclave.runs.election_properties import election_property_names, unclaimed_properties
-from conclave.runs.property_selection import select_properties
-from conclave.runs.verdict import Outcome
-from conclave.suites.suite import Configuration, read_suite, suite_files
-from conclave.tolerance.faults import GENERAL, NO_FAULT, Fault, faults_of, switched_off, why_refused
-from conclave.tolerance.rows import telling
+from conclave.regression.faults.faults import GENERAL, NO_FAULT, Fault, faults_of, switched_off, why_refused
+from conclave.regression.faults.rows import telling
+from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
+from conclave.semantics.results.verdict import Outcome
 
 PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
 BEGIN, END = "<!-- tests/test_fault_table.py writes this part -->\n", "<!-- end of that part -->\n"

@@ -9,9 +9,9 @@ import pytest
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.confluence.protocols import observed_protocol
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.confluence.protocols import observed_protocol
 from tests.random_cases import large
 
 MEMORY = 2 << 30

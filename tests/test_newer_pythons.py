@@ -9,15 +9,15 @@ from typing import Any
 import pytest
 
 from conclave import check, within
-from conclave.actors.line_tracer import lines_of, user_functions
-from conclave.actors.predicates import truth_of
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.every_n.translation.operators import special_method
-from conclave.every_n.validation.sizes import _lines
+from conclave.engines.every_n.translation.operators import special_method
+from conclave.engines.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
-from conclave.runs.subject import subject_of
-from conclave.runs.widened_model import _arguments_of_within
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.widened_model import _arguments_of_within
+from conclave.systems.actors.line_tracer import lines_of, user_functions
+from conclave.systems.actors.predicates import truth_of
 
 pytestmark = pytest.mark.quick
 

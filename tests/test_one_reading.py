@@ -14,22 +14,22 @@ from contextlib import suppress
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants.goals import translate_predicate
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
-from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
-from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import RefinementChecker
+from conclave.engines.every_n.invariants.goals import translate_predicate
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
+from conclave.engines.every_n.validation.errors import Inconclusive, TranslationMismatch
+from conclave.engines.every_n.validation.formula_graph import FormulaGraph
+from conclave.engines.every_n.validation.refinement import RefinementChecker
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import InitialKind, InitialValues
-from conclave.runs.interpreter import Interpreter
-from tests.frontend import beside_python
-from tests.frontend.programs import program as everyday_program
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.generation.node_programs import NodeProgram, as_state, in_python, node_program
 from tests.generation.typed_programs import typed_program
 from tests.random_cases import cases
 from tests.readings import differences
+from tests.semantics.frontend import beside_python
+from tests.semantics.frontend.programs import program as everyday_program
 
 PROGRAMS = int(os.environ.get("CONCLAVE_PROGRAMS", cases(48)))
 FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))
@@ -101,7 +101,7 @@ def test_formulas_agree_on_every_type() -> None:
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 4))
 @pytest.mark.sample(1)
 def test_back_ends_agree_on_the_python_that_formulas_lack(seed: int) -> None:
-    """tests/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
+    """tests/semantics/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
     scope, chance = beside_python.load(source := everyday_program(seed)), random.Random(seed)
     states = [beside_python._as_state(beside_python._any_state(scope, chance)) for _ in range(STATES)]
     with suppress(ModelMistake):  # a few depend on the order of a set

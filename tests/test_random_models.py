@@ -18,24 +18,24 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.compiler.compile import compile_model
+from conclave.engines.search import exploration as module
+from conclave.engines.search.exploration import Exploration, explore
+from conclave.engines.search.memory import memory_search as module_of_searches
+from conclave.engines.search.persistence import Persistence
+from conclave.engines.search.search import SearchStatus
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
-from conclave.runs.interpreter import StepOutcome
-from conclave.runs.request import Request
-from conclave.search import exploration as module
-from conclave.search.exploration import Exploration, explore
-from conclave.search.memory import memory_search as module_of_searches
-from conclave.search.persistence import Persistence
-from conclave.search.search import SearchStatus
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import StepOutcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.system import TransitionSystem
 from tests.breadth_first import Found, TooMany, search
-from tests.compiler.comparing import system_differs
+from tests.engines.search.cluster.local_workers import InParts
 from tests.horizon import UpToHorizon
-from tests.native.comparing import native_differs
 from tests.random_cases import cases
 from tests.random_models import RandomModel, model_of, random_models
-from tests.search.cluster.local_workers import InParts
+from tests.semantics.compiler.comparing import system_differs
+from tests.semantics.native.comparing import native_differs
 
 SEEDS = int(os.environ.get("CONCLAVE_RANDOM_MODELS", cases(100)))
 FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))

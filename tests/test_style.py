@@ -10,12 +10,19 @@ import pytest
 import conclave
 
 PACKAGE = Path(conclave.__file__).parent
-PACKAGES = sorted({path.parent.name for path in PACKAGE.glob("*/__init__.py")} - {"models", "specs", "examples"})
+PACKAGES = [
+    *("base", "language", "checking", "command"),
+    *sorted(
+        str(path.parent.relative_to(PACKAGE))
+        for wing in ("semantics", "engines", "systems", "regression", "command")
+        for path in PACKAGE.glob(f"{wing}/*/__init__.py")
+    ),
+]
 
 FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector", "_exit", "_path", "_for"}
 """Attributes of named tuples, of syntax trees, and of the objects of asyncio, selectors and importlib.metadata."""
 FOREIGN |= {"_threads"}  # of a ThreadPoolExecutor
-INHERITED = {"programs": {"_tables", "_runtime"}}
+INHERITED = {"systems/programs": {"_tables", "_runtime"}}
 """``Program`` and its model derive from those of actors. A descriptor and a ``lambda m`` read their own attributes."""
 
 pytestmark = pytest.mark.quick
@@ -24,6 +31,8 @@ pytestmark = pytest.mark.quick
 def nodes_of(package: str, kinds: Any) -> Iterator[tuple[str, Any]]:
     for path in sorted((PACKAGE / package).rglob("*.py")):
         file = path.relative_to(PACKAGE)
+        if package == "command" and file.is_relative_to("command/reports"):
+            continue
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, kinds):
                 yield f"{file}:{node.lineno}", node

@@ -10,7 +10,7 @@ import pytest
 
 from conclave.base.version import VERSION
 from conclave.command.main import main
-from conclave.search.disk import checkpoint
+from conclave.engines.search.disk import checkpoint
 from tests.random_cases import large
 
 TOP = Path(__file__).parent.parent

@@ -5,7 +5,7 @@ import os
 import pytest
 
 from conclave.base.cores import usable_cores
-from conclave.runs.memory_limit import free_memory
+from conclave.semantics.requests.memory_limit import free_memory
 
 
 def machine(root, groups, files):

@@ -11,10 +11,10 @@ import pytest
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
 from conclave.checking.run_engine import run_engine
+from conclave.engines.smt.effort import METHODS
 from conclave.models.bully import Bully
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.smt.effort import METHODS
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 
 
 def test_without_a_deadline_work_continues() -> None:

@@ -71,7 +71,7 @@ VERIFY = """
 import sys
 from conclave.base.worker import FreshWorker
 from conclave.command.main import main
-from tests.smt.test_solvers import pigeons
+from tests.engines.smt.test_solvers import pigeons
 
 def ask(worker, query, options):
     worker.send((query, options))

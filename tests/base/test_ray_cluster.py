@@ -25,8 +25,8 @@ from conclave.base.worker import WorkerKilled
 from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.search.cluster import ray_workers
-from conclave.search.cluster.ray_workers import RayWorkers
+from conclave.engines.search.cluster import ray_workers
+from conclave.engines.search.cluster.ray_workers import RayWorkers
 from tests.command.test_mutate import MODEL, SUITE
 
 BROKEN = 'name = "too far"\nparameters = { most = 9 }\nexpect = { small = "violated" }\n'

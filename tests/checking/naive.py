@@ -12,8 +12,8 @@ from conclave.base.errors import ModelFault
 from conclave.language.model import Model, State
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Step
+from tests.engines.liveness.oracle import Case
 from tests.horizon import UpToHorizon, rules_of
-from tests.liveness.oracle import Case
 
 Predicate = Callable[[Any], bool]
 

@@ -9,19 +9,19 @@ from typing import Any
 import pytest
 
 from conclave.checking.verdicts.temporal import decide
-from conclave.counterexamples.confirm import confirm_lasso
+from conclave.engines.counterexamples.confirm import confirm_lasso
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
 from conclave.language.formulas.formula import Atom, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.liveness.run_graph import RunGraph
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
+from conclave.semantics.requests.request import Request
+from conclave.semantics.traces.replay import replay
 from tests.checking.fair_models import MODELS, renamed, with_random_fairness
 from tests.checking.naive import Faulty, Naive, TooLarge
-from tests.liveness import oracle
-from tests.liveness.generate import branching_formula, common_formula, random_formula
+from tests.engines.liveness import oracle
+from tests.engines.liveness.generate import branching_formula, common_formula, random_formula
 from tests.random_cases import cases, some
 from tests.random_models import model_of
 

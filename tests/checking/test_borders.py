@@ -17,7 +17,7 @@ from conclave import check
 from conclave.base.deadline import Cause
 from conclave.checking.engine import engines
 from conclave.checking.verify_certificate import check_certificate
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from tests.generation.borders import BORDERS, PROPERTIES, border_case
 from tests.random_cases import large
 

@@ -8,8 +8,8 @@ from conclave.checking.run_engine import run_engine
 from conclave.models.bully import Beginning, Bully
 from conclave.models.ring import Beginning as RingBeginning
 from conclave.models.ring import Ring
-from conclave.runs.request import Request
-from conclave.suites.compare import bounds_entry
+from conclave.regression.suites.compare import bounds_entry
+from conclave.semantics.requests.request import Request
 from tests.random_cases import large
 
 

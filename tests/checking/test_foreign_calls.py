@@ -9,7 +9,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.scout import Scouts
 from conclave.checking.beyond.sending import send_ahead
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
 
 SOURCE = """
 from conclave import *

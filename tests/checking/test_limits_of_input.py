@@ -10,8 +10,8 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts import simplification
 from conclave.models.bully import Bully
-from conclave.runs.request import Request
-from conclave.suites.toml_values import read_toml
+from conclave.regression.suites.toml_values import read_toml
+from conclave.semantics.requests.request import Request
 from tests.random_cases import large, some
 
 

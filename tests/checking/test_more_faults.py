@@ -21,9 +21,9 @@ from conclave.checking.run_engine import run_engine
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.model import Model, RuleAction
 from conclave.language.parameter_text import instantiate
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.limits import ROOM_FOR_DUPLICATES
-from conclave.runs.request import Request
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
 from tests.generation.borders import BORDERS, border_case
 from tests.random_cases import cases, large, some
 from tests.random_models import RandomModel

@@ -8,8 +8,8 @@ from random import Random
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.plain_numbers import Found, Plain, Written
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import check
 from conclave.command.main import main
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.language.own_names import define
 
 SOURCE = """

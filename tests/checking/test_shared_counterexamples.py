@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import Election, Network, Param, Range, Var, check, fault, receive, rule, timeout, when
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 
 class Flooding(Election):

@@ -29,7 +29,7 @@ from conclave import (
 from conclave.command.main import main
 from conclave.errors import ModelMistake
 from conclave.models.raft import Raft
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases
 
 SIZE = 6

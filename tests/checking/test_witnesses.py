@@ -7,7 +7,7 @@ import pytest
 
 from conclave import Among, Election, Map, Model, Range, Var, check, explore, reachable, rule, when, within
 from conclave.command.main import main
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 SIZE = 7
 

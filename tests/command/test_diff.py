@@ -9,8 +9,8 @@ import pytest
 
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.comparing.difference import BehaviorDifference
-from conclave.runs.request import Request
+from conclave.regression.comparing.difference import BehaviorDifference
+from conclave.semantics.requests.request import Request
 
 MODEL = """
 from conclave import Model, Param, Range, Var, invariant, rule, when
@@ -152,8 +152,8 @@ def test_an_interrupt_ends_it(capsys: pytest.CaptureFixture[str], monkeypatch: p
         old.deadline.is_interrupted = True
         return BehaviorDifference(unknown="interrupted after 2 s")
 
-    monkeypatch.setattr("conclave.comparing.by_rules.RuleComparison.prove", lambda _: None)
-    monkeypatch.setattr("conclave.comparing.versions.behavior_difference", interrupted)
+    monkeypatch.setattr("conclave.regression.comparing.by_rules.RuleComparison.prove", lambda _: None)
+    monkeypatch.setattr("conclave.regression.comparing.versions.behavior_difference", interrupted)
     assert main(["diff", "chang-roberts", "chang-roberts"]) == EXIT_FAILED
     out, error = capsys.readouterr()
     assert out.count("chang-roberts → chang-roberts") == 1

@@ -248,10 +248,10 @@ def test_an_interrupt_in_the_body_of_a_class_is_one(
     def defective(*_: object) -> None:
         raise RuntimeError("something else")
 
-    monkeypatch.setattr("conclave.runs.request.select_properties", importing)
+    monkeypatch.setattr("conclave.semantics.requests.request.select_properties", importing)
     assert main(["run", "chang-roberts", "n=2"]) == 1
     assert capsys.readouterr().err.endswith("conclave: interrupted\n")
-    monkeypatch.setattr("conclave.runs.request.select_properties", defective)
+    monkeypatch.setattr("conclave.semantics.requests.request.select_properties", defective)
     with pytest.raises(RuntimeError, match="something else"):
         main(["run", "chang-roberts", "n=2"])
 
@@ -343,6 +343,15 @@ def test_a_small_check_imports_nothing_that_it_does_not_need(tmp_path: Path) -> 
     command = [sys.executable, "-X", "importtime", "-m", "conclave", "run", "chang-roberts", "--property", "uniqueness"]
     lines = subprocess.run([*command, "--json"], cwd=tmp_path, capture_output=True, text=True, check=True).stderr
     imported = {line.rpartition("|")[2].strip() for line in lines.splitlines()}
-    slow = {"z3", "oxidd", "rich", "networkx", "tomllib", "html", "conclave.actors.process", "conclave.reports.text"}
+    slow = {
+        "z3",
+        "oxidd",
+        "rich",
+        "networkx",
+        "tomllib",
+        "html",
+        "conclave.systems.actors.process",
+        "conclave.command.reports.text",
+    }
     slow |= {"multiprocessing", "xml"}
     assert "numpy" in imported and not imported & slow

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from conclave.native.kernels.load_kernels import cache_directory
+from conclave.semantics.native.kernels.load_kernels import cache_directory
 
 pytest_plugins = ["pytester"]
 

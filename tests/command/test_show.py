@@ -11,9 +11,9 @@ from conclave import Election, Range, Var, check, invariant, rule, when
 from conclave.command.main import main
 from conclave.command.show import show_run
 from conclave.language.steps import Step
-from conclave.runs.replay import replay
-from conclave.runs.trace_text import format_length
-from conclave.runs.verdict import Run
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace_text import format_length
 from tests.examples.runs import Lazy
 
 

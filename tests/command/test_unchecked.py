@@ -11,7 +11,7 @@ import pytest
 from conclave import Election, Network, Optional, Param, Party, Var, check, check_faults, fault, rule, when
 from conclave.base.errors import ConclaveWarning
 from conclave.command.main import main
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 SEAT = """
 from conclave import *

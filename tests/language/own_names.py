@@ -6,8 +6,8 @@ import linecache
 from itertools import count
 
 from conclave import Election, Model
-from conclave.compiler.compile import compile_model
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 ROLES = {
     "variable": """

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.compiler.compile import compile_model
+from conclave.semantics.compiler.compile import compile_model
 
 HEADER = """\
 import logging

@@ -15,7 +15,7 @@ from conclave import Coordination, Election, Model
 from conclave.errors import UsageError
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.warnings import warnings_of
-from conclave.runs.scope_text import describe_scope
+from conclave.semantics.results.scope_text import describe_scope
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive, meaning
 from tests.random_cases import some
 

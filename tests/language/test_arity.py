@@ -8,7 +8,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
-from conclave.runs.property_selection import select_properties
+from conclave.semantics.requests.property_selection import select_properties
 
 HEAD = """from conclave import *
 class Sample(Model):

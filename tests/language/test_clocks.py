@@ -10,10 +10,10 @@ import pytest
 from conclave import Clocks, Map, Model, Optional, Range, Timer, Var, check, rule, when
 from conclave.base.errors import UsageError
 from conclave.language.params import UNLIMITED
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests import breadth_first
-from tests.compiler.comparing import difference
 from tests.random_cases import large
+from tests.semantics.compiler.comparing import difference
 
 TICKS = 2
 

@@ -25,17 +25,17 @@ from conclave import (
     rule,
     when,
 )
-from conclave.compiler.compile import compile_model
+from conclave.engines.search.symmetry.quotient_search import QuotientSearch
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.engines.smt.state_conditions import type_constraints
 from conclave.language.data.types import FifoType
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from conclave.search.symmetry.quotient_search import QuotientSearch
-from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.state_conditions import type_constraints
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.breadth_first import search
-from tests.compiler.comparing import system_differs
+from tests.engines.search.symmetry.test_quotient_search import both, told
 from tests.language.snippets import body, expect
-from tests.search.symmetry.test_quotient_search import both, told
+from tests.semantics.compiler.comparing import system_differs
 
 pytestmark = pytest.mark.quick
 

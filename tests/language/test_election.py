@@ -8,12 +8,12 @@ import pytest
 
 from conclave import ANY, UNLIMITED, Bool, Election, Map, Model, Network, Param, Range, receive, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import State
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 class Plain(Model):

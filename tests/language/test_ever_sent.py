@@ -43,7 +43,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import BoolType, IntType
 from conclave.language.model import State
 from conclave.language.properties import Scope, is_checked_if_enabled
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.examples.raft import Raft, RaftBySets
 from tests.random_cases import cases
 

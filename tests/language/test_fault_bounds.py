@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 
 from conclave import UNLIMITED, Election, Map, Model, Param, Range, Var, fault, rule, when
-from conclave.checking.engines.explorer.engine import ExplorerEngine
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.loading.find_model import find_model
-from conclave.compiler.compile import compile_model
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.request import Request
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.specs.election import termination
-from conclave.transitions.evaluate_expr import evaluate
 from tests.language.own_names import derive, meaning
 
 

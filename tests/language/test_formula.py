@@ -6,6 +6,10 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.decide import check
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.ltl.buchi import to_buchi
 from conclave.language.formulas.formula import (
     AG,
     EF,
@@ -29,10 +33,6 @@ from conclave.language.formulas.formula import (
 )
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.rules import Fairness
-from conclave.liveness.decide import check
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.ltl.buchi import to_buchi
 
 ONE = Graph.from_arrays([0, 1], [0], [0], [0])
 TRUE = {"p": np.array([True])}

@@ -10,8 +10,8 @@ import pytest
 
 from conclave import Bool, Crashes, Model, Range, Var, fault, invariant, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 pytestmark = pytest.mark.quick
 

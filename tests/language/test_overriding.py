@@ -19,7 +19,7 @@ from conclave.language.compatibility.additions import is_shadowed
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.models.bully import Bully
 from conclave.models.patroni import Patroni
-from conclave.runs.scope_text import describe_scope
+from conclave.semantics.results.scope_text import describe_scope
 from tests.language.own_names import ROLES, derive, meaning
 
 BASES = [one for name in dir(conclave) if isinstance(one := getattr(conclave, name), type) and issubclass(one, Model)]

@@ -8,7 +8,7 @@ from conclave import UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.scope_text import describe_faults, describe_scope
+from conclave.semantics.results.scope_text import describe_faults, describe_scope
 
 
 def test_arguments_and_tables_mean_the_same() -> None:

@@ -11,9 +11,9 @@ from conclave import Bool, Election, Map, Network, check, receive, rule, when
 from conclave.base.errors import UsageError
 from conclave.language.partitions import Topology
 from conclave.models.bully import Bully
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.request import Request
-from conclave.runs.trace import Trace
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.traces.trace import Trace
 from tests import breadth_first
 from tests.random_cases import large
 
@@ -44,7 +44,7 @@ class Greeting(Election):
 
 def run_of(model: Greeting, *names: str) -> Trace:
     """The run by these steps."""
-    from conclave.runs.replay import replay
+    from conclave.semantics.traces.replay import replay
 
     interpreter, state = Interpreter(model), next(iter(model.initial_states()))
     initial, steps = state, []

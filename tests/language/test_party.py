@@ -28,18 +28,18 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.parties import parties
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.trace_text import node_name
-from conclave.runs.verdict import Outcome
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.parties import parties
+from conclave.semantics.results.scope_text import describe_scope
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.trace_text import node_name
 from tests import breadth_first
-from tests.compiler.comparing import difference
 from tests.generation.parties import with_party
 from tests.random_cases import cases
 from tests.random_models import model_of
+from tests.semantics.compiler.comparing import difference
 from tests.test_random_models import compare
 
 

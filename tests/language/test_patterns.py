@@ -8,13 +8,13 @@ from random import Random
 
 import pytest
 
+from conclave.engines.liveness.graph.lasso import Lasso
+from conclave.engines.liveness.ltl.shapes import FormulaShape, conjunction, shape_of
 from conclave.language.formulas import formula as f
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
-from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.ltl.shapes import FormulaShape, conjunction, shape_of
-from tests.liveness.generate import ATOMS, STEPS, common_formula, random_formula
-from tests.liveness.oracle import Case, satisfies
+from tests.engines.liveness.generate import ATOMS, STEPS, common_formula, random_formula
+from tests.engines.liveness.oracle import Case, satisfies
 from tests.random_cases import cases
 
 P, Q, R = map(f.Atom, ATOMS)

@@ -10,9 +10,9 @@ from random import Random
 import pytest
 
 import conclave.models
-from conclave.compiler.compile import compile_model
 from conclave.language.compatibility.shipped_additions import GAINED, GUARDED_TREE
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive
 from tests.random_cases import some
 

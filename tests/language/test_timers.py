@@ -26,9 +26,9 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests import breadth_first
-from tests.compiler.comparing import difference
+from tests.semantics.compiler.comparing import difference
 
 pytestmark = pytest.mark.quick
 

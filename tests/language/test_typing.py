@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 
-from conclave.compiler.compile import compile_model
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from tests.compiler.comparing import difference
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.language.typed_model import Gossip
+from tests.semantics.compiler.comparing import difference
 
 HERE = Path(__file__).parent
 

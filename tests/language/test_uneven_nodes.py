@@ -8,8 +8,8 @@ from conclave import Bool, Election, Map, Model, Param, Range, Timer, invariant,
 from conclave.errors import ModelMistake, UsageError
 from conclave.language.parameter_text import parse_parameters, title_of
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from tests.compiler.comparing import difference
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.semantics.compiler.comparing import difference
 
 
 class Waiting(Election):

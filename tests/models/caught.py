@@ -8,7 +8,7 @@ from typing import Any
 
 from conclave.language.election import Election
 from conclave.language.parameter_text import parameters_from_table
-from conclave.suites.suite import Configuration, find_suite, read_suite
+from conclave.regression.suites.suite import Configuration, find_suite, read_suite
 from tests.models import mutants_bully as bully
 from tests.models import mutants_chang_roberts as chang_roberts
 from tests.models import mutants_echo as echo

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from conclave.language.model import Model, State
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 def ends_with(model: Model, numbers: Sequence[int]) -> Iterator[State]:

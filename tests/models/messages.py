@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 from conclave.language.model import Model, State
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 def fewest_and_most(model: Model) -> tuple[int, int]:

@@ -5,7 +5,7 @@ import pytest
 from conclave import UNLIMITED, check
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.errors import UsageError
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 ONCE = [
     "crashes",

@@ -11,7 +11,7 @@ from conclave import ANY, UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.language.model import State
 from conclave.models.bully import Beginning, Bully
-from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from tests.models.messages import fewest_and_most
 from tests.models.verdicts import length_of_refutation, refuted
 from tests.random_cases import large

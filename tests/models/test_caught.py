@@ -15,11 +15,11 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.engines.search.memory import memory_search
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.property_selection import state_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.search.memory import memory_search
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.models.caught import CAUGHT, Catch
 from tests.models.verdicts import refuted
 from tests.random_cases import is_full, large, some

@@ -9,9 +9,9 @@ from math import factorial
 import pytest
 
 from conclave import ANY, UNLIMITED, Order
-from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests import random_cases
 from tests.models.verdicts import length_of_refutation, refuted, run_of
 from tests.random_cases import large

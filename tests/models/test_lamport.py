@@ -11,7 +11,7 @@ from conclave import ANY, UNLIMITED
 from conclave.language.model import State
 from conclave.models.lamport import Lamport, LamportLiteral, Status
 from conclave.models.plain.lamport import PlainLamport
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.models.verdicts import length_of_refutation, refuted, run_of
 from tests.random_cases import large
 

@@ -13,7 +13,7 @@ import pytest
 from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.models.verdicts import length_of_refutation, run_of
 from tests.random_cases import large
 

@@ -10,7 +10,7 @@ import pytest
 from conclave import ANY, check
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.comparing.mutants import mutants_of
+from conclave.regression.comparing.mutants import mutants_of
 from tests.random_cases import middle
 
 NAMES = ("bully", "ring", "lamport", "chang-roberts", "randomized")

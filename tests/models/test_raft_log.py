@@ -10,7 +10,7 @@ import pytest
 from conclave import Set
 from conclave.checking.run_engine import run_engine
 from conclave.models.raft_log import RaftLog
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
 from tests.models.raft_log_messages import RaftLogMessages
 from tests.random_cases import large
 

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import Election, Set, check, when
 from conclave.models.raft_members import RaftJoint, RaftMembers
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.random_cases import large
 
 

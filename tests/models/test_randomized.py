@@ -11,7 +11,7 @@ import pytest
 
 from conclave import ANY
 from conclave.models.randomized import Randomized, Status
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.models.drawing import ends_with
 from tests.models.verdicts import length_of_refutation, refuted, run_of
 from tests.random_cases import large

@@ -9,8 +9,8 @@ import pytest
 from conclave import ANY, UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.models.ring import Beginning, Removal, Ring
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.verdict import Outcome
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome
 from tests.models.messages import fewest_and_most
 from tests.models.verdicts import length_of_refutation, refuted, run_of
 from tests.random_cases import large

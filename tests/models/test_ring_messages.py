@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.suites.suite import find_suite, read_suite
+from conclave.regression.suites.suite import find_suite, read_suite
 from tests.models import ring_messages as count
 
 PAGE = Path(__file__).parents[2] / "docs" / "quantities.md"

@@ -8,7 +8,7 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.models.zookeeper import State, Zookeeper
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.models.verdicts import length_of_refutation, refuted
 from tests.random_cases import large
 

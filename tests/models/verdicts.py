@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 
 MEMORY = 2 << 30
 

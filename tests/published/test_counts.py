@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.published.figures import Published
 from tests.random_cases import some
 

@@ -16,8 +16,8 @@ from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
 from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
-from conclave.suites.check_suites import SuiteOptions, check_one
-from conclave.suites.suite import read_suite, suite_files
+from conclave.regression.suites.check_suites import SuiteOptions, check_one
+from conclave.regression.suites.suite import read_suite, suite_files
 from tests.released.subclasses import result_of
 
 HERE = Path(__file__).parent

@@ -18,8 +18,8 @@ import pytest
 
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.search import checkpoint_upgrade
-from conclave.suites.suite import read_suite
+from conclave.engines.search import checkpoint_upgrade
+from conclave.regression.suites.suite import read_suite
 from tests.random_cases import large
 
 HERE = Path(__file__).parent

@@ -9,7 +9,7 @@ import pytest
 from conclave import UNLIMITED, Bool, Election, Map, Optional, Var, check, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.models.raft import Raft
-from conclave.runs.verdict import Run
+from conclave.semantics.results.verdict import Run
 from conclave.specs.election import termination
 
 pytestmark = pytest.mark.quick

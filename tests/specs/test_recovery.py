@@ -25,7 +25,7 @@ from conclave import (
     rule,
     when,
 )
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases
 
 

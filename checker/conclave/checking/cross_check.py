@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from conclave.base.deadline import Deadline
 from conclave.checking.engine import engines as known_engines
 from conclave.checking.run_engine import run_engine
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run, Verdict
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run, Verdict
 
 
 def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:

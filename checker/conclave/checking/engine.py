@@ -1,6 +1,6 @@
 """The interface and the registry of engines. An engine takes a ``Request`` and returns a ``Run``.
 
-Each folder in ``engines/`` has an ``engine.py`` with subclasses of ``Engine``. The command line, ``auto`` and the
+Each folder in ``adapters/`` has an ``engine.py`` with subclasses of ``Engine``. The command line, ``auto`` and the
 cross-checks discover them through ``engines()``.
 """
 
@@ -16,9 +16,9 @@ from typing import Any, ClassVar
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Run, Verdict
+from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run, Verdict
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ def with_total_time(result: Run, seconds: float) -> Run:
 @cache
 def engines() -> Mapping[str, Engine]:
     """Return all engines by name, with the explorer first."""
-    from conclave.checking import engines as package
+    from conclave.checking import adapters as package
 
     for folder in iter_modules(package.__path__):
         import_module(f"{package.__name__}.{folder.name}.engine")

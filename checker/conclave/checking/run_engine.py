@@ -20,14 +20,14 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.expansion import is_timed
-from conclave.runs.covering import withdraw_uncovered
-from conclave.runs.election_properties import listed_claims
-from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
-from conclave.runs.limits import ROOM_FOR_DUPLICATES
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import join_with_or
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.election_properties import listed_claims
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.trace_text import join_with_or
 
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:

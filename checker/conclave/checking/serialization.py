@@ -18,8 +18,8 @@ from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget, with_early_timeouts
-from conclave.runs.replay import replay, rule_signature
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.replay import replay, rule_signature
+from conclave.semantics.traces.trace import Trace
 
 
 def to_bytes(checked: object) -> bytes:

@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.formulas.formula import is_ctl
-from conclave.runs.engine_names import EVERY_N
-from conclave.runs.limits import LimitKind
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def share_counterexamples(request: Request, result: Run) -> Run:

@@ -8,17 +8,26 @@ from pathlib import Path
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.is_file import is_file
-from conclave.bdd.proof import TITLE as DIAGRAMS
-from conclave.checking.engines.bdd.engine import require_bdd_library
-from conclave.checking.engines.symbolic.lemma_verdicts import check_lemma_certificate
+from conclave.checking.adapters.bdd.engine import require_bdd_library
+from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
 from conclave.checking.timing.assumptions import timing_limits
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
-from conclave.compiler.compile import compile_model
-from conclave.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.termination.prover import TerminationProver
+from conclave.engines.bdd.proof import TITLE as DIAGRAMS
+from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.termination.prover import TerminationProver
+from conclave.engines.smt.certificate import TITLE as INVARIANT
+from conclave.engines.smt.certificate import CertificateSubject, parse_subject
+from conclave.engines.smt.certificate_check import verify
+from conclave.engines.smt.effort import INDUCTION
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.lemmas.certificate import TITLE as SIGNALS
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck
+from conclave.engines.smt.solvers import session
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -26,22 +35,13 @@ from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.expansion import is_timed
-from conclave.runs.covering import find_gap
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.limits import Limit, LimitKind, describe_bounds
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import TITLE as INVARIANT
-from conclave.smt.certificate import CertificateSubject, parse_subject
-from conclave.smt.certificate_check import verify
-from conclave.smt.effort import INDUCTION
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.lemmas.certificate import TITLE as SIGNALS
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
-from conclave.smt.solvers import session
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import find_gap
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
+from conclave.semantics.results.verdict import Outcome
 
 _MAX_STATES = 5_000_000
 """Limit of the search that makes up for the runs which a proof leaves out."""
@@ -87,7 +87,7 @@ def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model
         return check_lemma_certificate(text, model, selection, origin, budget)
     if title == DIAGRAMS:
         require_bdd_library()
-        from conclave.checking.engines.bdd.verdicts import check_bdd_certificate
+        from conclave.checking.adapters.bdd.verdicts import check_bdd_certificate
 
         return check_bdd_certificate(text, model, origin, budget)
 

@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.locks import API_LOCK
 
 if TYPE_CHECKING:
-    from conclave.actors.actor import Actor, Actors
+    from conclave.command.reports.standalone.standalone_page import StandalonePage
     from conclave.language.model import Model
-    from conclave.reports.standalone.standalone_page import StandalonePage
-    from conclave.runs.trace import Trace
-    from conclave.runs.verdict import Run
+    from conclave.regression.faults.rows import FaultTable
+    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.traces.trace import Trace
+    from conclave.systems.actors.actor import Actor, Actors
     from conclave.systems.conformance.conform import Conformance
-    from conclave.tolerance.rows import FaultTable
 
 
 _EXPLORE_SECONDS = 60.0
@@ -59,11 +59,11 @@ def check(
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.language.diagnostics.warnings import emit_warnings
-    from conclave.native.kernels.load_kernels import load_kernels
-    from conclave.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.runs.request import Request
+    from conclave.semantics.native.kernels.load_kernels import load_kernels
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.request import Request
 
     deadline = Deadline(seconds)
     if deadline.seconds is not None:
@@ -114,10 +114,10 @@ def check_faults(
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.language.model import Model
     from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
-    from conclave.native.kernels.load_kernels import load_kernels
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.tolerance.job import Question
-    from conclave.tolerance.schedule import FaultSchedule, default_seconds
+    from conclave.regression.faults.job import Question
+    from conclave.regression.faults.schedule import FaultSchedule, default_seconds
+    from conclave.semantics.native.kernels.load_kernels import load_kernels
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(default_seconds(pairs) if seconds is None else seconds)
     with deadline.paused():
@@ -159,10 +159,10 @@ def _reject_misplaced_arguments(cls: type[Model], parameters: Mapping[str, Any])
 
 
 def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
-    from conclave.actors.actor import Actor
     from conclave.base.errors import UsageError
     from conclave.checking.loading.find_model import find_model, unload_edited
     from conclave.language.model import Model
+    from conclave.systems.actors.actor import Actor
 
     if isinstance(model, PathLike):
         model = fspath(model)
@@ -170,7 +170,7 @@ def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> 
         unload_edited()
         return model, find_model(model)
     if isinstance(model, type) and issubclass(model, Actor):
-        from conclave.actors.build import model_class
+        from conclave.systems.actors.build import model_class
 
         return model.__name__, model_class(model)
 
@@ -203,8 +203,8 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     checked now, within *seconds* (default 60) and *memory*; the page itself checks the others.
     """
     from conclave.checking.sizes.sizing import fit_sizes
-    from conclave.reports.standalone.standalone_page import standalone_page
-    from conclave.runs.subject import subject_of
+    from conclave.command.reports.standalone.standalone_page import standalone_page
+    from conclave.semantics.requests.subject import subject_of
 
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
@@ -229,8 +229,8 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     leads. Further arguments are those of ``check``.
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
-    from conclave.reports.assertion import failure_text
-    from conclave.runs.subject import subject_of
+    from conclave.command.reports.assertion import failure_text
+    from conclave.semantics.requests.subject import subject_of
 
     result = check(model, properties=properties, **asked)
     skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
@@ -276,8 +276,8 @@ def conformance(
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
     from conclave.checking.sizes.sizing import fit_sizes_with_caveat
+    from conclave.command.reports.conformance_failure import failure_text
     from conclave.systems.conformance.conform import conform, run_script
-    from conclave.systems.conformance.failure_text import failure_text
     from conclave.systems.conformance.lockstep import Difference
     from conclave.systems.conformance.setup import ConformanceSetup
 
@@ -306,6 +306,6 @@ def replay(trace: Trace) -> Actors:
 
         actors = replay(check(Raft, crashes=1).violated["uniqueness"].trace)
     """
-    from conclave.actors.replay import replay
+    from conclave.systems.actors.replay import replay
 
     return replay(trace)

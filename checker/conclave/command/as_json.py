@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.runs.election_properties import unclaimed_among
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Bound, Cost, Run, Statistics, Verdict
+from conclave.semantics.results.election_properties import unclaimed_among
+from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
+from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.runs.condition import Condition
-    from conclave.runs.failed_proof import FailedProof
-    from conclave.runs.probabilistic_results import Chances, Value
+    from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.failed_proof import FailedProof
+    from conclave.semantics.results.probabilistic_results import Chances, Value
 
 
 def run_as_dict(result: Run) -> dict[str, Any]:
@@ -163,7 +163,7 @@ def bound_as_dict(bound: Bound) -> dict[str, Any]:
 
 def chances_as_dict(chances: Chances) -> dict[str, Any]:
     """Convert probabilities and expected costs. Exact values become fractions, and others become intervals."""
-    from conclave.runs.probabilistic_results import format_exact
+    from conclave.semantics.results.probabilistic_results import format_exact
 
     data: dict[str, Any] = {
         "event": chances.event,

@@ -44,9 +44,9 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
-    from conclave.runs.election_properties import unclaimed_properties
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.runs.request import Request
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.election_properties import unclaimed_properties
 
     deadline = Deadline(args.seconds)
     check_targets(args)

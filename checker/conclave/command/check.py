@@ -18,13 +18,13 @@ from conclave.command.progress import ProgressCounter
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_suites
-from conclave.runs.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import EXPLORER
 
 if TYPE_CHECKING:
     from conclave.command.show_suites import LeftOut
-    from conclave.suites.check_suites import SuiteOptions
-    from conclave.suites.result import SuiteResult
-    from conclave.suites.suite import Configuration
+    from conclave.regression.suites.check_suites import SuiteOptions
+    from conclave.regression.suites.result import SuiteResult
+    from conclave.regression.suites.suite import Configuration
 
 
 def add_to(commands: Subcommands) -> None:
@@ -69,9 +69,9 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_suites import SuiteTable, comparison_as_dict, describe_unchecked, result_as_dict
-    from conclave.suites.check_suites import check_all, require_properties
-    from conclave.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
-    from conclave.suites.result_cache import check_changed
+    from conclave.regression.suites.check_suites import check_all, require_properties
+    from conclave.regression.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
+    from conclave.regression.suites.result_cache import check_changed
 
     started = time.perf_counter()
     check_targets(args)
@@ -127,8 +127,8 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _suite_options(args: argparse.Namespace, processes: int, configurations: int) -> SuiteOptions:
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.suites.check_suites import SuiteOptions
+    from conclave.regression.suites.check_suites import SuiteOptions
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     if args.memory:
         memory = parse_memory(args.memory)
@@ -165,8 +165,8 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
 def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], LeftOut]:
     """Return the configurations to check, and count the others. Raise ``UsageError`` if none is left."""
     from conclave.command.show_suites import LeftOut
-    from conclave.suites.check_suites import selected_properties
-    from conclave.suites.suite import read_suite, select_suites
+    from conclave.regression.suites.check_suites import selected_properties
+    from conclave.regression.suites.suite import read_suite, select_suites
 
     listed = [config for file in select_suites(args.suites) for config in read_suite(file).configurations]
     chosen = [config for config in listed if (args.only or "").lower() in f"{config.model} {config.name}".lower()]
@@ -191,7 +191,7 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
 
 
 def _shipped_banner(count: int) -> str:
-    from conclave.suites.suite import suites_in
+    from conclave.regression.suites.suite import suites_in
 
     local = suites_in(Path())
     hint = ""
@@ -222,7 +222,7 @@ def _cross_checkers() -> list[str]:
 
 def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:
     """Print the changes and record them in the suites. Return whether everything could be recorded."""
-    from conclave.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
+    from conclave.regression.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
 
     skipped = unfinished(results)
     if not quiet:

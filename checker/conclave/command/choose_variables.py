@@ -8,9 +8,9 @@ from typing import TypeVar
 from conclave.base.errors import UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
-from conclave.runs.subject import subject_of
-from conclave.runs.variable_choice import VariableChoice, names_in_path
-from conclave.runs.verdict import Bound, Run, Verdict
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Bound, Run, Verdict
+from conclave.semantics.traces.variable_choice import VariableChoice, names_in_path
 
 Traced = TypeVar("Traced", Verdict, Bound)
 

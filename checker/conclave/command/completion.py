@@ -54,7 +54,7 @@ def _models(prefix: str, **_: Any) -> Iterable[str]:
 def _suites(prefix: str, **_: Any) -> Iterable[str]:
     from argcomplete.completers import FilesCompleter
 
-    from conclave.suites.suite import suite_files
+    from conclave.regression.suites.suite import suite_files
 
     return [*(file.stem for file in suite_files()), *FilesCompleter(["toml"])(prefix)]
 

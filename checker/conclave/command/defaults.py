@@ -36,7 +36,7 @@ def _read_defaults(folder: Path) -> dict[str, Any]:
     for path in (place / "pyproject.toml" for place in (folder, *folder.parents)):
         # Most projects do not mention Conclave, and then no parser of TOML has to be imported.
         if path.is_file() and b"conclave" in path.read_bytes():
-            from conclave.suites.toml_values import read_toml
+            from conclave.regression.suites.toml_values import read_toml
 
             table = read_toml(path).get("tool", {}).get("conclave")
             if table is not None:

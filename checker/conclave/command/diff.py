@@ -15,11 +15,11 @@ from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
 
 if TYPE_CHECKING:
-    from conclave.comparing.changed_models import NotCompared
-    from conclave.comparing.difference import VersionChange
-    from conclave.comparing.old_tree import ModelVersion
-    from conclave.runs.request import Request
-    from conclave.suites.suite import Configuration, Suite
+    from conclave.regression.comparing.changed_models import NotCompared
+    from conclave.regression.comparing.difference import VersionChange
+    from conclave.regression.comparing.old_tree import ModelVersion
+    from conclave.regression.suites.suite import Configuration, Suite
+    from conclave.semantics.requests.request import Request
 
 
 def add_to(commands: Subcommands) -> None:
@@ -63,9 +63,9 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
+    from conclave.command.reports.change_text import Detail, change_markdown, change_text, not_compared_text
     from conclave.command.write_reports import write_file
-    from conclave.comparing.changed_models import NotCompared, SkipReason
-    from conclave.reports.change_text import Detail, change_markdown, change_text, not_compared_text
+    from conclave.regression.comparing.changed_models import NotCompared, SkipReason
 
     _resolve_versions(args)
     load_kernels(quiet=False)
@@ -125,7 +125,7 @@ def _resolve_versions(args: argparse.Namespace) -> None:
 
 def _print_changed(changes: Sequence[VersionChange]) -> None:
     """Print the configurations with changed verdicts first. Only the first gets more than a line."""
-    from conclave.reports.change_text import Detail, change_text
+    from conclave.command.reports.change_text import Detail, change_text
 
     ordered = sorted(changes, key=lambda change: (change.is_unknown, not any(change.verdicts())))
     for k, change in enumerate(ordered):
@@ -133,7 +133,7 @@ def _print_changed(changes: Sequence[VersionChange]) -> None:
 
 
 def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompared]) -> None:
-    from conclave.comparing.changed_models import SkipReason
+    from conclave.regression.comparing.changed_models import SkipReason
 
     left_out = sum(item.reason is SkipReason.LEFT_OUT for item in skipped)
     if not changes or len(changes) + left_out == 1:
@@ -149,8 +149,8 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
-    from conclave.comparing.changed_models import suites_of_repository
-    from conclave.comparing.old_tree import load_version, root_of_repository
+    from conclave.regression.comparing.changed_models import suites_of_repository
+    from conclave.regression.comparing.old_tree import load_version, root_of_repository
 
     old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []
@@ -162,7 +162,7 @@ def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
 def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
     """Compare all models that may have changed. An error in one model does not stop the others."""
-    from conclave.comparing.changed_models import ChangedModels, NotCompared, SkipReason
+    from conclave.regression.comparing.changed_models import ChangedModels, NotCompared, SkipReason
 
     models = ChangedModels(args.since, stack)
     for item in models:
@@ -188,8 +188,8 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
 
 def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
-    from conclave.compiler.compile import compile_model
-    from conclave.runs.request import Request
+    from conclave.semantics.compiler.compile import compile_model
+    from conclave.semantics.requests.request import Request
 
     try:
         model = version.instantiate(parameters)
@@ -204,9 +204,9 @@ def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
 ) -> Iterator[VersionChange | NotCompared]:
     from conclave.base.deadline import Deadline
-    from conclave.comparing.changed_models import NotCompared, SkipReason
     from conclave.language.parameter_text import parse_parameters, shown_parameters
-    from conclave.runs.request import Request
+    from conclave.regression.comparing.changed_models import NotCompared, SkipReason
+    from conclave.semantics.requests.request import Request
 
     sides = ((old, args.old_settings), (new, args.new_settings))
     pair = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
@@ -253,10 +253,10 @@ def _compare(
     config: Configuration | None,
 ) -> VersionChange:
     """Compare all that the configuration asks about, as well as all that the versions claim."""
-    from conclave.comparing.every_n import with_proofs
-    from conclave.comparing.versions import compare_versions
-    from conclave.runs.engine_names import EVERY_N
-    from conclave.suites.suite import UNTIL
+    from conclave.regression.comparing.every_n import with_proofs
+    from conclave.regression.comparing.versions import compare_versions
+    from conclave.regression.suites.suite import UNTIL
+    from conclave.semantics.results.engine_names import EVERY_N
 
     only = config.only if config else ()
     until = (config.chances or {}).get(UNTIL, "") if config else ""
@@ -271,7 +271,7 @@ def _compare(
 def _asking_also(version: ModelVersion, request: Request, names: Sequence[str]) -> Request:
     """Add those of the properties that the version has, but does not claim."""
     from conclave.language.lemmas import needs_history
-    from conclave.runs.property_selection import existing_properties
+    from conclave.semantics.requests.property_selection import existing_properties
 
     model = request.model
     with version.entered():
@@ -283,7 +283,7 @@ def _asking_also(version: ModelVersion, request: Request, names: Sequence[str]) 
 
 def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[Configuration]:
     """Return those of the suites of the first version that has any."""
-    from conclave.suites.model_suites import smallest_first, suites_for
+    from conclave.regression.suites.model_suites import smallest_first, suites_for
 
     selected: list[Suite] = []
     for version in versions:

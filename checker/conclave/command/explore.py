@@ -33,14 +33,14 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.command.reports.live.server import serve
+    from conclave.command.reports.live.session import ExplorerSession
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.reports.live.server import serve
-    from conclave.reports.live.session import ExplorerSession
-    from conclave.runs.election_properties import unclaimed_properties
-    from conclave.runs.property_selection import state_properties
-    from conclave.runs.request import Request
-    from conclave.runs.subject import subject_of
-    from conclave.runs.verdict import Run
+    from conclave.semantics.requests.property_selection import state_properties
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.requests.subject import subject_of
+    from conclave.semantics.results.election_properties import unclaimed_properties
+    from conclave.semantics.results.verdict import Run
 
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)

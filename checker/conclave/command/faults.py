@@ -14,11 +14,11 @@ from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_configuration, add_verbose
 from conclave.command.write_reports import announce_report, check_targets, is_writable, write_file
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 if TYPE_CHECKING:
-    from conclave.tolerance.job import Question, Renderer
-    from conclave.tolerance.rows import FaultRow, FaultTable
+    from conclave.regression.faults.job import Question, Renderer
+    from conclave.regression.faults.rows import FaultRow, FaultTable
 
 NAME = "faults"
 _JSON = "json"
@@ -55,9 +55,9 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_faults import FaultDisplay
     from conclave.language.parameter_text import parse_parameters
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.tolerance.job import Question
-    from conclave.tolerance.schedule import FaultSchedule, default_seconds
+    from conclave.regression.faults.job import Question
+    from conclave.regression.faults.schedule import FaultSchedule, default_seconds
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(default_seconds(args.pairs) if args.seconds is None else args.seconds)
     check_targets(args)
@@ -89,7 +89,7 @@ def run(args: argparse.Namespace) -> int:
         display.show_end(table)
 
     if args.report is not None:
-        from conclave.reports.fault_page import fault_report
+        from conclave.command.reports.fault_page import fault_report
 
         write_file(args.report, fault_report(table))
         announce_report(args)
@@ -108,7 +108,7 @@ def _renderers(args: argparse.Namespace) -> dict[str, Renderer]:
 
         renderers[_JSON] = run_as_dict
     if args.report is not None:
-        from conclave.reports.fault_page import EVIDENCE, render_evidence
+        from conclave.command.reports.fault_page import EVIDENCE, render_evidence
 
         renderers[EVIDENCE] = render_evidence
     return renderers
@@ -130,7 +130,7 @@ def _check_suite_target(args: argparse.Namespace) -> None:
 
 
 def _write_suite(name: str, table: FaultTable, question: Question) -> None:
-    from conclave.tolerance.suite_text import suite_text, unrecorded
+    from conclave.regression.faults.suite_text import suite_text, unrecorded
 
     missing = unrecorded(table)
     sys.stdout.flush()

@@ -26,11 +26,17 @@ def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.sizes.sizing import fit_sizes
+    from conclave.command.reports.graphs.small_graph import (
+        fold_graph,
+        reachable_graph,
+        to_aldebaran,
+        to_dot,
+        to_graphml,
+    )
+    from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_picture, write_file, write_picture
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.reports.graphs.small_graph import fold_graph, reachable_graph, to_aldebaran, to_dot, to_graphml
-    from conclave.reports.graphs.svg import small_graph_svg
-    from conclave.runs.subject import subject_of
+    from conclave.semantics.requests.subject import subject_of
 
     suffix = Path(args.output).suffix
     pictures = dict.fromkeys((".svg", ".png"), small_graph_svg)

@@ -55,7 +55,7 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _show_every_n(models: Mapping[str, type[Any]]) -> None:
-    from conclave.checking.engines.every_n.engine import translation_error
+    from conclave.checking.adapters.every_n.engine import translation_error
 
     width = max(map(len, models))
     for name, model in models.items():
@@ -64,7 +64,7 @@ def _show_every_n(models: Mapping[str, type[Any]]) -> None:
 
 
 def _describe(name: str, model: type[Any]) -> dict[str, Any]:
-    from conclave.runs.election_properties import election_property_names, unclaimed_properties
+    from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 
     doc = (inspect.getdoc(model) or "").strip()
     unclaimed = unclaimed_properties(model)
@@ -103,7 +103,7 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
     from conclave.command.terminal import reworded
     from conclave.language.parameter_text import parse_parameters
-    from conclave.runs.trace_text import printable
+    from conclave.semantics.traces.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
     print(printable(inspect.getdoc(model) or ""))

@@ -134,7 +134,7 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
         sys.stdout.flush()
         return status
     except (UsageError, ModelMistake) as mistake:
-        from conclave.runs.trace_text import printable
+        from conclave.semantics.traces.trace_text import printable
 
         print(f"conclave: {printable(str(mistake))}", file=sys.stderr)
         return EXIT_USAGE

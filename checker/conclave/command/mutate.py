@@ -30,13 +30,13 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.command.progress import load_kernels
-    from conclave.comparing.mutants import mutants_of
-    from conclave.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
+    from conclave.command.reports.mutants_text import mutants_text
     from conclave.language.parameter_text import parse_parameters
-    from conclave.reports.mutants_text import mutants_text
-    from conclave.runs.subject import subject_class
-    from conclave.suites.model_suites import smallest_first, suites_for
-    from conclave.suites.suite import find_suite, read_suite
+    from conclave.regression.comparing.mutants import mutants_of
+    from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
+    from conclave.regression.suites.model_suites import smallest_first, suites_for
+    from conclave.regression.suites.suite import find_suite, read_suite
+    from conclave.semantics.requests.subject import subject_class
 
     model = find_model(args.model)
     if not subject_class(model).has_editable_rules:

@@ -12,9 +12,9 @@ from types import TracebackType
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import format_count, plural
 from conclave.command.choose_variables import with_choice
-from conclave.runs.progress import Progress, ProgressCallback
-from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
-from conclave.runs.verdict import Run, Verdict
+from conclave.semantics.requests.progress import Progress, ProgressCallback
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 _QUIET_SECONDS = 1.0
 """Searches that end sooner show no progress."""
@@ -144,7 +144,7 @@ def progress_display(
 
 def load_kernels(quiet: bool) -> None:
     """Load the compiled search kernels, and warn if they cannot be cached."""
-    from conclave.native.kernels.load_kernels import load_kernels
+    from conclave.semantics.native.kernels.load_kernels import load_kernels
 
     def warn(text: str) -> None:
         print(f"conclave: {text}", file=sys.stderr, flush=True)

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from conclave.actors.actor import Actor
 from conclave.command.api import assert_holds, check, check_faults, conformance, explore, replay
 from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
@@ -65,15 +64,16 @@ from conclave.language.properties import LeftOut, left_out, reachable, refines, 
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timeouts.decorator import timeout
 from conclave.language.timers import Timer
-from conclave.programs.program import Program
+from conclave.systems.actors.actor import Actor
+from conclave.systems.programs.program import Program
 
 if TYPE_CHECKING:
-    from conclave.programs.servers.http_server import HttpServer
-    from conclave.programs.servers.kubernetes_server import KubernetesServer
-    from conclave.programs.servers.postgres.server import PostgresServer
-    from conclave.programs.servers.redis_server import RedisServer
-    from conclave.programs.servers.server import Server
-    from conclave.programs.servers.zookeeper_server import ZooKeeperServer
+    from conclave.systems.programs.servers.http_server import HttpServer
+    from conclave.systems.programs.servers.kubernetes_server import KubernetesServer
+    from conclave.systems.programs.servers.postgres.server import PostgresServer
+    from conclave.systems.programs.servers.redis_server import RedisServer
+    from conclave.systems.programs.servers.server import Server
+    from conclave.systems.programs.servers.zookeeper_server import ZooKeeperServer
 else:
     _SERVERS = {
         "HttpServer": "http_server",
@@ -88,11 +88,11 @@ else:
         """Import a server when it is asked for: most models have none."""
         if name not in _SERVERS:
             raise AttributeError(f"module 'conclave' has no attribute {name!r}")
-        return getattr(import_module(f"conclave.programs.servers.{_SERVERS[name]}"), name)
+        return getattr(import_module(f"conclave.systems.programs.servers.{_SERVERS[name]}"), name)
 
 
 def _candidate_states(model: Model, values: Sequence[InitialValues]) -> Iterator[State] | None:
-    from conclave.compiler.initial_candidates import candidate_states
+    from conclave.semantics.compiler.initial_candidates import candidate_states
 
     return candidate_states(model, values)
 

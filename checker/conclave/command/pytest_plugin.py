@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 if TYPE_CHECKING:
-    from conclave.suites.result import SuiteResult
-    from conclave.suites.suite import Configuration
+    from conclave.regression.suites.result import SuiteResult
+    from conclave.regression.suites.suite import Configuration
 
 LARGE = "--conclave-large"
 
@@ -39,8 +39,8 @@ if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hoo
 def _looks_like_suite(path: Path) -> bool:
     """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
     from conclave.base.errors import UsageError
-    from conclave.suites.suite import is_suite
-    from conclave.suites.toml_values import read_toml
+    from conclave.regression.suites.suite import is_suite
+    from conclave.regression.suites.toml_values import read_toml
 
     try:
         return not {"model", "configuration"}.isdisjoint(read_toml(path)) or is_suite(path)
@@ -54,7 +54,7 @@ class SuiteFile(pytest.File):
     def collect(self) -> Iterator[ConfigurationTest]:
         """Yield the configurations in order. Raise ``CollectError`` if the suite is invalid."""
         from conclave.base.errors import UsageError
-        from conclave.suites.suite import read_suite
+        from conclave.regression.suites.suite import read_suite
 
         try:
             suite = read_suite(self.path)
@@ -68,7 +68,7 @@ class UnexpectedResult(AssertionError):
     """A result differs from the expectation in the suite."""
 
     def __init__(self, place: str, checked: SuiteResult) -> None:
-        from conclave.reports.assertion import difference_text
+        from conclave.command.reports.assertion import difference_text
 
         super().__init__(f"{place}: {difference_text(checked)}")
         self.summary = checked.mistake or "; ".join(map(str, checked.differences))
@@ -88,8 +88,8 @@ class ConfigurationTest(pytest.Item):
         """Check the configuration with this process's share of the cores and the memory."""
         from conclave.base.cores import usable_cores
         from conclave.language.diagnostics.warnings import emit_warnings
-        from conclave.runs.memory_limit import default_memory
-        from conclave.suites.check_suites import SuiteOptions, check_one
+        from conclave.regression.suites.check_suites import SuiteOptions, check_one
+        from conclave.semantics.requests.memory_limit import default_memory
 
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         threads = max(1, usable_cores() // workers)

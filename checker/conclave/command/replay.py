@@ -32,7 +32,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.as_json import verdict_as_dict
     from conclave.command.show import mark, violations_text
     from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
-    from conclave.runs.verdict import Outcome, Run
+    from conclave.semantics.results.verdict import Outcome, Run
 
     saved = read_saved_run(Path(args.file))
     changes = list(args.changes)

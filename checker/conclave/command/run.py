@@ -24,12 +24,12 @@ from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
-from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.runs.request import Option, Request
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_or
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_or
 
 NAME = "run"
 
@@ -114,7 +114,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
     from conclave.language.parameter_text import instantiate, parse_parameters
-    from conclave.runs.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(args.seconds)
     check_targets(args)
@@ -181,8 +181,8 @@ def run(args: argparse.Namespace) -> int:
 def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
     from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.command.reports.output import output_formats
     from conclave.command.show import counterexamples
-    from conclave.reports.output import output_formats
 
     if args.all or args.json or any(getattr(args, output.name, None) for output in output_formats()):
         return simplify_traces(result, None, deadline)
@@ -231,7 +231,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
     # Translating takes a second or two, and every shipped model that has lemmas passes.
     if type(request.model).__module__.rpartition(".")[0] != "conclave.models":
-        from conclave.checking.engines.every_n.engine import translation_error
+        from conclave.checking.adapters.every_n.engine import translation_error
 
         if translation_error(request.model) is not None:
             return result
@@ -256,7 +256,7 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
 
 def _suggest_faults(args: argparse.Namespace, result: Run) -> None:
     """Say that a model which holds was checked without any of its faults."""
-    from conclave.tolerance.faults import has_no_fault
+    from conclave.regression.faults.faults import has_no_fault
 
     if has_no_fault(result.model):
         selection = [word for name in args.property for word in ("--property", name)]

@@ -37,11 +37,11 @@ def run(args: argparse.Namespace) -> int:
     import asyncio
     import logging
 
-    from conclave.actors.serve import serve
     from conclave.base.errors import ConclaveError
     from conclave.checking.loading.find_model import find_model
     from conclave.language.parameter_text import parse_parameters
-    from conclave.runs.subject import subject_class
+    from conclave.semantics.requests.subject import subject_class
+    from conclave.systems.actors.serve import serve
 
     model = find_model(args.model)
     actor_class: Any = subject_class(model).served_class(model, args.model)

@@ -12,17 +12,17 @@ from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
-from conclave.runs.election_properties import unclaimed_among
-from conclave.runs.engine_names import EVERY_N
-from conclave.runs.limits import LimitKind
-from conclave.runs.property_selection import state_properties, temporal_properties
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import format_length, printable
-from conclave.runs.verdict import Cost, Outcome, Run, Statistics, Verdict
+from conclave.semantics.requests.property_selection import state_properties, temporal_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.election_properties import unclaimed_among
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import format_length, printable
 
 if TYPE_CHECKING:
-    from conclave.runs.timeline import Timeline
+    from conclave.semantics.traces.timeline import Timeline
 
 PARAGRAPH = "\n\n"
 
@@ -75,7 +75,7 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 def _failed_proof_text(verdict: Verdict) -> str:
     if verdict.failed_proof is None:
         return ""
-    from conclave.reports.failed_proof import failed_proof_text
+    from conclave.command.reports.failed_proof import failed_proof_text
 
     heading = colorize(f"{verdict.property}: no proof found", verdict.outcome)
     return f"{heading}\n{failed_proof_text(verdict.failed_proof, terminal_width() or 120)}"
@@ -204,7 +204,7 @@ def _heading(verdict: Verdict, everything: bool) -> str:
 
 
 def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:
-    from conclave.reports.false_parts import false_part_lines
+    from conclave.command.reports.false_parts import false_part_lines
 
     lines = []
     for line in false_part_lines(verdict.false_parts, everything):
@@ -223,17 +223,17 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
     folded = frozenset[int]()
     holds_objects = subject_of(trace.model).holds_objects
     if holds_objects and not everything and not trace.choice.shown:
-        from conclave.reports.flow import message_flow, routine_steps
+        from conclave.command.reports.flow import message_flow, routine_steps
 
         folded = routine_steps(message_flow(trace))
 
     if everything or not has_text or holds_objects or trace.choice:  # only the list shows variables
-        from conclave.reports.text import trace_text
+        from conclave.command.reports.text import trace_text
 
         views.append(trace_text(trace, terminal_width(), folded))
 
     if has_text or diagram or everything or folded:
-        from conclave.reports.sequence.text import diagram_text
+        from conclave.command.reports.sequence.text import diagram_text
 
         if views:  # the list has the remark already
             trace = replace(trace, remark="")
@@ -245,8 +245,8 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
 
 
 def _format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str:
-    from conclave.reports.timeline.diagram import timeline_diagram
-    from conclave.reports.timeline.text import timeline_text
+    from conclave.command.reports.timeline.diagram import timeline_diagram
+    from conclave.command.reports.timeline.text import timeline_text
 
     width = terminal_width() or 120
     views = [timeline_text(timeline, width, has_steps=everything)]
@@ -369,7 +369,7 @@ def _rule_table(result: Run) -> str:
 
 def _show_costs(costs: tuple[Cost, ...]) -> None:
     """Print the bounds on messages and steps, then each distinct run that attains a bound."""
-    from conclave.reports.text import attained_bounds, describe_cost, describe_maximum, trace_text
+    from conclave.command.reports.text import attained_bounds, describe_cost, describe_maximum, trace_text
 
     for until in dict.fromkeys(cost.until for cost in costs):
         print(f"\nuntil {until}, over all runs:")

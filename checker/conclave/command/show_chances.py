@@ -1,9 +1,9 @@
 """Prints probabilities and expected costs."""
 
 from conclave.base.numerals import in_units
+from conclave.command.reports.text import format_count, probability_rows, trace_text
 from conclave.command.terminal import terminal_width
-from conclave.reports.text import format_count, probability_rows, trace_text
-from conclave.runs.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
+from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
 
 BAR_WIDTH = 20
 """Length in characters of the bar for probability 1."""

@@ -8,8 +8,8 @@ from conclave.base.numerals import plural
 from conclave.command.show import mark
 from conclave.command.terminal import terminal_width, wrap_text
 from conclave.language.parameter_text import shown_parameters
-from conclave.runs.trace_text import join_with_and, node_name, printable
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and, node_name, printable
 from conclave.systems.logs.elections import FailedElection
 from conclave.systems.logs.event import Event, Line, Logs
 from conclave.systems.logs.explain import Explanation
@@ -83,7 +83,7 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         _show_stuck(report)
 
     if diagram:
-        from conclave.reports.sequence.text import diagram_text
+        from conclave.command.reports.sequence.text import diagram_text
 
         names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
         print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")

@@ -9,9 +9,9 @@ from conclave.base.deadline import Deadline
 from conclave.command.progress import StatusLine
 from conclave.command.show import mark, warning_text
 from conclave.command.terminal import colorize, reworded, terminal_width, wrap_text
-from conclave.runs.trace_text import printable
-from conclave.runs.verdict import Outcome
-from conclave.tolerance.rows import FaultRow, FaultTable
+from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.trace_text import printable
 
 _MIN_RESULT_WIDTH = 32
 """With less room beside the names, the result of a row goes below them."""

@@ -16,13 +16,13 @@ from conclave.command.show import mark, violations_text, warning_text
 from conclave.command.terminal import colorize
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
-from conclave.runs.engine_names import AUTO, EXPLORER, REPLAY
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.comparison_files import ComparisonResult
-from conclave.suites.evidence import is_unrefuted
-from conclave.suites.ledger import Entry, Status, Topic
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
+from conclave.regression.suites.comparison_files import ComparisonResult
+from conclave.regression.suites.evidence import is_unrefuted
+from conclave.regression.suites.ledger import Entry, Status, Topic
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -78,7 +78,7 @@ class SuiteTable:
 
     def _fails(self, checked: SuiteResult) -> bool:
         if self._is_recording:
-            from conclave.suites.record import is_recordable
+            from conclave.regression.suites.record import is_recordable
 
             return not is_recordable(checked)
         return not checked.as_expected

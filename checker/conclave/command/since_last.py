@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from conclave.base.numerals import format_count, plural
-from conclave.runs.verdict import Run
+from conclave.semantics.results.verdict import Run
 
 LAST_OPTION = "--last"
 """Names the file in which each check leaves its summary for the next."""

@@ -6,7 +6,7 @@ import shutil
 import sys
 import textwrap
 
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 

@@ -98,13 +98,13 @@ def _snapshot(roots: Sequence[Path]) -> _Snapshot:
 
 
 def _suites(args: argparse.Namespace) -> list[Path]:
-    from conclave.suites.suite import select_suites
+    from conclave.regression.suites.suite import select_suites
 
     return [] if hasattr(args, "model") else select_suites(args.suites)
 
 
 def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
-    from conclave.suites.suite import read_suite
+    from conclave.regression.suites.suite import read_suite
 
     yield from suites
     if not suites:

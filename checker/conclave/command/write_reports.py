@@ -11,12 +11,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import Position, UsageError
-from conclave.reports.output import OutputFormat, output_formats
-from conclave.runs.verdict import Run
+from conclave.command.reports.output import OutputFormat, output_formats
+from conclave.semantics.results.verdict import Run
 
 if TYPE_CHECKING:
-    from conclave.reports.output import SuiteRow
-    from conclave.suites.result import SuiteResult
+    from conclave.command.reports.output import SuiteRow
+    from conclave.regression.suites.result import SuiteResult
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
@@ -87,8 +87,8 @@ def announce_report(args: argparse.Namespace) -> None:
 
 
 def row_of(checked: SuiteResult) -> SuiteRow:
-    from conclave.reports.output import RowDifference, SuiteRow
-    from conclave.runs.scope_text import describe_faults
+    from conclave.command.reports.output import RowDifference, SuiteRow
+    from conclave.semantics.results.scope_text import describe_faults
 
     configuration = checked.configuration
     result = checked.run
@@ -114,7 +114,7 @@ def row_of(checked: SuiteResult) -> SuiteRow:
 
 def check_picture(option: str, name: str) -> None:
     """Raise ``UsageError`` if the picture format is unsupported or needs a browser that is missing."""
-    from conclave.reports.png import find_browser
+    from conclave.command.reports.png import find_browser
 
     if Path(name).suffix not in (".svg", ".png"):
         raise UsageError(f"{option} {name}: pictures are written as .svg or .png")
@@ -124,7 +124,7 @@ def check_picture(option: str, name: str) -> None:
 
 def write_picture(name: str, svg: str) -> None:
     """Write ``svg`` as SVG or PNG, according to the suffix of ``name``."""
-    from conclave.reports.png import svg_to_png
+    from conclave.command.reports.png import svg_to_png
 
     if Path(name).suffix == ".png":
         write_file(name, svg_to_png(svg, Path(name).parent))

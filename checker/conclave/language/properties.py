@@ -116,7 +116,8 @@ class Property:
     """A named state predicate: a Boolean function of the model.
 
     is_witness: the goal is a state in which the predicate is false, so the verdict is inverted.
-    is_about_steps: the predicate states that all outgoing steps are allowed; see ``runs/step_properties.py``.
+    is_about_steps: the predicate states that all outgoing steps are allowed; see
+    ``semantics/traces/step_properties.py``.
     """
 
     name: str

@@ -11,25 +11,25 @@ import pytest
 from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ConclaveError
-from conclave.checking.engines.auto import engine as auto
-from conclave.checking.engines.auto import portfolio, worker
-from conclave.checking.engines.auto.portfolio import Portfolio
-from conclave.checking.engines.auto.race import Race
-from conclave.checking.engines.explorer.engine import ExplorerEngine
+from conclave.checking.adapters.auto import engine as auto
+from conclave.checking.adapters.auto import portfolio, worker
+from conclave.checking.adapters.auto.portfolio import Portfolio
+from conclave.checking.adapters.auto.race import Race
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import to_bytes
 from conclave.checking.verdicts import states
 from conclave.checking.verdicts.states import exploration_result
 from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.main import main
-from conclave.compiler import size_limits
+from conclave.engines.search.exploration import Exploration
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
-from conclave.search.exploration import Exploration
-from conclave.transitions.system import count_initial
+from conclave.semantics.compiler import size_limits
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.transitions.system import count_initial
 from tests.examples.coin import Greedy
 
 MEMORY = 256 << 20

@@ -14,9 +14,9 @@ from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.command.show import verdicts_text
 from conclave.models.bully import Bully
 from conclave.models.raft_members import RaftMembers
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.every_n.small_models import Heir, TwoFromFiveOn
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.every_n.small_models import Heir, TwoFromFiveOn
 from tests.random_cases import cases
 from tests.random_models import RandomModel
 

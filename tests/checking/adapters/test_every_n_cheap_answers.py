@@ -7,9 +7,9 @@ import pytest
 from conclave import Election, Map, check, rule, when, within
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.every_n.prover import InvariantProver
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.random_models import RandomModel
 
 SOURCE = """\

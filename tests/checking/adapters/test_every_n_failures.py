@@ -4,9 +4,9 @@ import pytest
 
 from conclave import Election, Map, check, measure, rule, when
 from conclave.base.deadline import Cause, OutOfTime
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.prover import InvariantProver
-from conclave.runs.verdict import Outcome
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.semantics.results.verdict import Outcome
 
 
 class Highest(Election):

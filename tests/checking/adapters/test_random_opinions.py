@@ -7,8 +7,8 @@ import pytest
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases
 from tests.random_models import model_of
 

@@ -11,7 +11,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, check, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.engines.simulate import engine as simulate
+from conclave.checking.adapters.simulate import engine as simulate
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State
@@ -20,20 +20,20 @@ from conclave.language.steps import Step
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
-from conclave.runs import random_states
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.property_selection import state_properties
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.refutation import holds_at_end
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.interpreter import random_states
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.refutation import holds_at_end
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from tests.engines.smt.sample_models import Handing
 from tests.examples.coin import Counter, Greedy
 from tests.models.caught import CAUGHT, Catch
 from tests.random_cases import cases, some
 from tests.random_models import model_of
-from tests.smt.sample_models import Handing
 
 MEMORY = 256 << 20
 HOUR = 3600

@@ -10,12 +10,12 @@ import pytest
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.checking.run_engine import run_engine
 from conclave.language.formulas.formula import is_ctl
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.bdd.protocols import explored, protocol
-from tests.checking.engines.test_simulate import MEMORY, simulated
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.checking.adapters.test_simulate import MEMORY, simulated
+from tests.engines.bdd.protocols import explored, protocol
+from tests.engines.smt.far_lamports import Restless, Unheard
 from tests.random_cases import large
-from tests.smt.far_lamports import Restless, Unheard
 
 
 def compare(seed: int) -> Counter[str]:

@@ -9,28 +9,28 @@ import pytest
 
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.temporal import decide
-from conclave.compiler.compile import compile_model
-from conclave.counterexamples.confirm import confirm_lasso
+from conclave.engines.counterexamples.confirm import confirm_lasso
+from conclave.engines.liveness.graph.step_names import matches_step_name
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
+from conclave.engines.smt import bmc, sat
+from conclave.engines.smt.effort import Effort
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.formulas.formula import Atom, StepAtom
 from conclave.language.model import Model
 from conclave.language.properties import temporal_in
-from conclave.liveness.graph.step_names import matches_step_name
-from conclave.liveness.run_graph import RunGraph
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
 from conclave.models.ring import Ring
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.search.exploration import explore
-from conclave.smt import bmc, sat
-from conclave.smt.effort import Effort
-from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.replay import replay
 from conclave.specs import election
 from tests.checking.fair_models import MODELS, renamed, with_random_fairness
+from tests.engines.liveness.generate import common_formula, random_formula
 from tests.examples.coin import Counter, Greedy
-from tests.liveness.generate import common_formula, random_formula
 from tests.random_cases import cases, some
 
 
@@ -61,7 +61,7 @@ def test_the_scope_names_the_method(monkeypatch: pytest.MonkeyPatch) -> None:
         assert run.verdict("uniqueness").outcome is Outcome.HOLDS
         return run.verdict("uniqueness").scope
 
-    monkeypatch.setattr("conclave.checking.engines.symbolic.engine.FIRST_DEPTHS", ())
+    monkeypatch.setattr("conclave.checking.adapters.symbolic.engine.FIRST_DEPTHS", ())
     monkeypatch.setattr(sat, "HARD_CONFLICTS", 1_000_000)
     assert scope().endswith(", by Z3")
     monkeypatch.setattr(sat, "HARD_CONFLICTS", 1)

@@ -13,15 +13,15 @@ from hypothesis import strategies as st
 
 from benchmarks.small import small_model
 from conclave.base.errors import ModelMistake
-from conclave.checking.engines.explorer import tiers
-from conclave.checking.engines.explorer.engine import ExplorerEngine
+from conclave.checking.adapters.explorer import tiers
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
-from conclave.compiler.meter import Meter
+from conclave.engines.search.tabled import Tabulation
 from conclave.language.model import Model
-from conclave.runs.request import Request
-from conclave.search.tabled import Tabulation
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.requests.request import Request
 from tests.generation.counters import with_counters
 from tests.generation.timeouts import Ring, rings
 from tests.random_cases import cases, large, some

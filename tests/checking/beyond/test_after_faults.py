@@ -4,7 +4,7 @@ import pytest
 
 from conclave import check
 from conclave.checking.beyond.findings import Findings
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.beyond.elections import SOURCE
 from tests.language.own_names import define
 from tests.random_cases import middle

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import check
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.beyond.elections import generated_election
 from tests.language.own_names import define
 from tests.random_cases import large, middle

@@ -9,8 +9,8 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.command.main import main
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import some
 
 HOLDS, VIOLATED, UNKNOWN = Outcome.HOLDS, Outcome.VIOLATED, Outcome.UNKNOWN

@@ -12,8 +12,8 @@ from conclave.base.deadline import Deadline
 from conclave.checking.beyond import compiled_runs, counting, look, sending
 from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.beyond.elections import generated_election
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
 

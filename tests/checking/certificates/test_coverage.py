@@ -12,11 +12,11 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.language.model import Model
 from conclave.models.latch import Latch
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
 from tests.checking.certificates import limited_models as models
+from tests.engines.smt.test_lemma_proofs import proved
 from tests.random_cases import cases
-from tests.smt.test_lemma_proofs import proved
 
 STORED = sorted(Path(__file__).with_name("false_claims").glob("*.smt2"))
 """Certificates that version 0.6.0 wrote and accepted, named after their models."""

@@ -7,7 +7,7 @@ import pytest
 
 from conclave.base.deadline import GaveUp
 from conclave.command.main import main
-from conclave.smt import script
+from conclave.engines.smt import script
 from tests.random_cases import middle
 
 MODEL = """

@@ -10,9 +10,9 @@ from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 from conclave.checking.verify_certificate import _goal, _rebuild_model, check_certificate
 from conclave.command.main import main
-from conclave.smt.certificate import CertificateSubject, certificate
-from conclave.smt.invariant_proof import prove_by_enumeration
-from conclave.smt.limits import Limits
+from conclave.engines.smt.certificate import CertificateSubject, certificate
+from conclave.engines.smt.invariant_proof import prove_by_enumeration
+from conclave.engines.smt.limits import Limits
 from tests.random_cases import some
 
 COIN = Path(__file__).parents[2] / "examples" / "coin.py"
@@ -101,7 +101,7 @@ SAME_RUNS = {
 def test_how_a_step_is_compiled_makes_no_difference(
     written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("conclave.smt.script.find_spec", lambda _: None)
+    monkeypatch.setattr("conclave.engines.smt.script.find_spec", lambda _: None)
     others = {**SAME_RUNS, "other runs": STAIRS.replace("self.x += 2", "self.x += 1")}
     models = {name: tmp_path / f"stairs_{k}.py" for k, name in enumerate(others)}
     for name, text in others.items():
@@ -162,7 +162,7 @@ def test_where_there_was_no_time_to_encode_the_model_it_is_not_encoded_for_a_cer
     def no_time(*_: object) -> None:
         raise GaveUp("out of time after 9 s")
 
-    monkeypatch.setattr("conclave.smt.encoding.Encoding.__init__", no_time)
+    monkeypatch.setattr("conclave.engines.smt.encoding.Encoding.__init__", no_time)
     file = tmp_path / "proof.smt2"
     assert main(["run", "chang-roberts", "n=2", "--property", "uniqueness", *PROVE, str(file)]) == 1
     assert "no certificate is written: uniqueness is not proved" in capsys.readouterr().out

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import check
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.language.snippets import load_class
 
 pytestmark = pytest.mark.filterwarnings("ignore:no node leads")

@@ -8,8 +8,8 @@ from conclave import Bool, Election, Map, Model, Network, Optional, Range, check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import shipped_models
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.search.symmetry import symmetry_reduction
+from conclave.engines.search.symmetry import symmetry_reduction
+from conclave.semantics.requests.request import Request
 from tests.random_models import RandomModel
 
 GUARD = (

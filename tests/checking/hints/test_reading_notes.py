@@ -4,8 +4,8 @@ import pytest
 
 from conclave import Model, check
 from conclave.checking.hints.lints import reading_notes
+from conclave.command.reports.run_page import run_report
 from conclave.command.show import show_run
-from conclave.reports.run_page import run_report
 from tests.language.own_names import derive
 
 WAIT = "\n    @rule\n    def wait(self):\n        self.level[0] = 1"

@@ -11,8 +11,8 @@ import pytest
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
-from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
+from conclave.semantics.compiler.compile import compile_model
 
 EXAMPLES = Path(__file__).parents[2] / "examples" / "coin.py"
 

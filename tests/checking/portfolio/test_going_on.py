@@ -8,15 +8,15 @@ import pytest
 
 from conclave import Election, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.engines.auto import portfolio
-from conclave.checking.engines.auto.account import with_next_step
-from conclave.checking.engines.auto.race import Race
+from conclave.checking.adapters.auto import portfolio
+from conclave.checking.adapters.auto.account import with_next_step
+from conclave.checking.adapters.auto.race import Race
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.unknown import all_unknown
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Stop
-from tests.checking.engines.test_auto import MUCH, bmc_says, only
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Stop
+from tests.checking.adapters.test_auto import MUCH, bmc_says, only
 from tests.checking.timing.test_timing import Impatient
 
 

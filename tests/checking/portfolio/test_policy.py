@@ -6,10 +6,10 @@ from itertools import count
 from benchmarks.policy import row_of
 from benchmarks.recording import load
 from conclave.base.scheduler import Scheduler
-from conclave.checking.engines.auto.portfolio import entrants_for
-from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Race
+from conclave.checking.adapters.auto.portfolio import entrants_for
+from conclave.checking.adapters.auto.race import HEAD_START_SECONDS, Race
 from conclave.models.bully import Bully
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
 
 
 def test_the_default_is_never_far_behind_the_best_engine():

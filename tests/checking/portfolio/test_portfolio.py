@@ -10,19 +10,19 @@ import pytest
 
 from conclave import Map, Model, Network, Range, Var, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.engines.auto import portfolio as auto
-from conclave.checking.engines.auto import worker
-from conclave.checking.engines.auto.race import Race
-from conclave.checking.engines.explorer import graph_analysis
+from conclave.checking.adapters.auto import portfolio as auto
+from conclave.checking.adapters.auto import worker
+from conclave.checking.adapters.auto.race import Race
+from conclave.checking.adapters.explorer import graph_analysis
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.as_json import run_as_dict
 from conclave.command.main import main
 from conclave.models.randomized import Randomized
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, withheld
-from tests.checking.engines.test_auto import Patient, only
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
+from tests.checking.adapters.test_auto import Patient, only
 
 
 class Dials(Model):

@@ -8,15 +8,15 @@ from pathlib import Path
 import pytest
 
 from conclave.base.deadline import Deadline
-from conclave.checking.engines.auto.portfolio import Portfolio
+from conclave.checking.adapters.auto.portfolio import Portfolio
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.credits import with_credits
 from conclave.command.show import show_run
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
-from tests.checking.engines.test_auto import MUCH, Patient, only
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
+from tests.checking.adapters.test_auto import MUCH, Patient, only
 
 Token = find_model(str(Path(__file__).parents[2] / "examples" / "one_token.py"))
 

@@ -11,15 +11,15 @@ import pytest
 from conclave import receive, when
 from conclave.checking.quantitative.message_bounds import compute_costs, election_goal, message_weights, trace_cost
 from conclave.checking.run_engine import run_engine
+from conclave.engines.liveness.costs import bounds as engine
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.liveness.costs import bounds as engine
-from conclave.liveness.run_graph import RunGraph
 from conclave.models.chang_roberts import ChangRoberts, Status
-from conclave.runs.request import Request
-from conclave.runs.verdict import COST_KINDS, Cost, Run
-from conclave.search.exploration import explore
-from conclave.suites.compare import bounds_entry
+from conclave.regression.suites.compare import bounds_entry
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import COST_KINDS, Cost, Run
 from tests.examples.runs import Resend, ResendStrongly, Ties
 from tests.random_cases import large
 

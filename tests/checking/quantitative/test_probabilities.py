@@ -29,7 +29,7 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.models.randomized import Randomized
-from conclave.runs.probabilistic_results import Average, Chances, Value
+from conclave.semantics.results.probabilistic_results import Average, Chances, Value
 from tests.models.contention import Contention
 
 

@@ -15,8 +15,8 @@ from conclave.checking.saved.saved_run import has_counterexample, read_saved_run
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.command.main import main
 from conclave.language.parameter_text import instantiate, parse_parameters
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
 from tests.random_cases import cases, large, middle
 

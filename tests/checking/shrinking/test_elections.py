@@ -12,8 +12,8 @@ from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.parameter_text import parameters_from_keywords
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, middle
 
 

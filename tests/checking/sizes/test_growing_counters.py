@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from conclave import Counter, Map, Model, Network, Param, Range, Var, check, invariant, receive, rule, when, within
-from conclave.compiler.compile import compile_model
-from conclave.smt.effort import Effort
-from conclave.smt.limits import Limits
-from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.engines.smt.effort import Effort
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
+from conclave.semantics.compiler.compile import compile_model
 
 
 class Tickets(Model):

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import Election, Network, Var, check, receive, rule, when
-from conclave.checking.engines.explorer.engine import ExplorerEngine
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.sizes import sizing
 
 

@@ -34,9 +34,9 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 
 
 def burst(order=FIFO, duplicates=0, count=5, step=3, number=int, room=None):

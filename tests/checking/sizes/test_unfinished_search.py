@@ -12,10 +12,10 @@ from conclave import check
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes import growth_text
 from conclave.checking.sizes.growth_text import advice_on
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.persistence import Persistence
 from conclave.language.data.sizes import resized
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.persistence import Persistence
+from conclave.semantics.requests.request import Request
 from tests.random_cases import large, some
 from tests.random_models import RandomModel
 

@@ -26,7 +26,7 @@ from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.checking.timing.test_timing import Impatient, RandomClaim
 from tests.random_cases import cases
 

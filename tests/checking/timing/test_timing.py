@@ -28,8 +28,8 @@ from conclave.checking import run_engine
 from conclave.checking.verdicts.unknown import all_unknown
 from conclave.errors import ModelMistake, UsageError
 from conclave.language.timeouts.budget import budget_of
-from conclave.runs.limits import LimitKind
-from conclave.runs.verdict import Outcome, Stop
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Outcome, Stop
 
 pytestmark = pytest.mark.filterwarnings("error:early_timeouts=")
 

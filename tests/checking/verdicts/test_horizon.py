@@ -28,8 +28,8 @@ from conclave import (
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.errors import ModelMistake
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 
 HOLDS, VIOLATED = Outcome.HOLDS, Outcome.VIOLATED
 

@@ -29,20 +29,20 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
-from conclave.counterexamples.confirm import confirm_lasso
+from conclave.engines.counterexamples.confirm import confirm_lasso
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import Exploration, explore
 from conclave.language.network import Order
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.progress import Progress
-from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.request import Request
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.search.exploration import Exploration, explore
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
 from tests.examples.runs import Alternate, Empty, Lazy, Overtaking, Refresh, Resend, ResendStrongly, Ties
 
 MEMORY = 256 << 20
@@ -232,7 +232,7 @@ def test_a_product_that_does_not_fit_is_unknown(monkeypatch: pytest.MonkeyPatch)
         runs.free_memory = 100
         return runs
 
-    monkeypatch.setattr("conclave.checking.engines.explorer.graph_analysis.RunGraph", with_little_room)
+    monkeypatch.setattr("conclave.checking.adapters.explorer.graph_analysis.RunGraph", with_little_room)
     found = run(Resend(), "arrives if losses stop").verdict("arrives if losses stop")
     assert found.outcome is Outcome.UNKNOWN and "no room" in found.reason
 
@@ -241,7 +241,7 @@ def test_an_interrupt_leaves_the_rest_unknown(monkeypatch: pytest.MonkeyPatch) -
     def interrupted(*_: Any) -> Verdict:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("conclave.checking.engines.explorer.graph_analysis.temporal_verdict", interrupted)
+    monkeypatch.setattr("conclave.checking.adapters.explorer.graph_analysis.temporal_verdict", interrupted)
     found = run(Ties())
     assert {one.outcome for one in found.verdicts[1:]} == {Outcome.UNKNOWN}
     assert "run it again" in found.verdicts[-1].reason

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.reports.browser import Browser, browser
+from tests.command.reports.browser import Browser, browser
 
 
 @pytest.fixture(scope="session")

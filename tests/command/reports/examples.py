@@ -7,12 +7,12 @@ from enum import Enum
 from functools import cache
 
 from conclave import UNLIMITED, Bool, Election, Map, Model, Network, Optional, Party, Record, receive, rule, when
+from conclave.command.reports.graphs.small_graph import SmallGraph
 from conclave.language.steps import Step
-from conclave.reports.graphs.small_graph import SmallGraph
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import replay
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
 
 
 class Kind(Enum):

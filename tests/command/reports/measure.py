@@ -11,10 +11,10 @@ from dataclasses import dataclass, replace
 from itertools import combinations, pairwise
 from xml.etree import ElementTree
 
-from conclave.reports.flow import idle_steps, message_flow
-from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
-from conclave.reports.sequence.svg import draw_sequence
-from conclave.runs.trace import Trace
+from conclave.command.reports.flow import idle_steps, message_flow
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
+from conclave.command.reports.sequence.svg import draw_sequence
+from conclave.semantics.traces.trace import Trace
 
 _MONO, _SANS = 0.602, 0.62
 _FONTS = {

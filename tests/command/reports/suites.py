@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from conclave.reports.output import RowDifference, SuiteRow
-from conclave.runs.verdict import Outcome, Run, Verdict
-from tests.reports.examples import Hasty, made_run, run, two_leaders
+from conclave.command.reports.output import RowDifference, SuiteRow
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from tests.command.reports.examples import Hasty, made_run, run, two_leaders
 
 
 def as_expected() -> SuiteRow:

@@ -6,12 +6,12 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import Actor, Param, Party, check
+from conclave.command.reports.evidence import trace_player
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.trace_data import trace_data
 from conclave.command.show import violations_text
-from conclave.programs.formatting import format_packet
-from conclave.programs.machine.packets import Datagram
-from conclave.reports.evidence import trace_player
-from conclave.reports.flow import message_flow
-from conclave.reports.trace_data import trace_data
+from conclave.systems.programs.formatting import format_packet
+from conclave.systems.programs.machine.packets import Datagram
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 

@@ -7,11 +7,11 @@ from collections import Counter
 import pytest
 
 from conclave import ANY, UNLIMITED
+from conclave.command.reports.flow import LaneSpan, MessageFlow, drop_idle_lanes, final_statuses, message_flow
 from conclave.models.lease import Lease
-from conclave.reports.flow import LaneSpan, MessageFlow, drop_idle_lanes, final_statuses, message_flow
-from conclave.runs.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from tests.command.reports.examples import Hasty, Kind, random_run, run
 from tests.random_cases import some
-from tests.reports.examples import Hasty, Kind, random_run, run
 
 
 def told(flow: MessageFlow) -> list[tuple[int, int, str, int, int | None, str]]:

@@ -8,11 +8,11 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.reports import notebook  # noqa: F401
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.text import trace_text
-from tests.reports.browser import Browser
-from tests.reports.examples import Hostile, busy_run, made_run, run, two_leaders
+from conclave.command.reports import notebook  # noqa: F401
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.text import trace_text
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hostile, busy_run, made_run, run, two_leaders
 
 
 def test_a_trace_is_a_picture() -> None:

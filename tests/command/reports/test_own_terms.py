@@ -6,11 +6,11 @@ import pytest
 
 from conclave import Counter, Election, Map, Range, Uniform, check, rule, when
 from conclave.command.main import main
-from conclave.reports.flow import message_flow
-from conclave.reports.live.session import ExplorerSession
-from conclave.reports.text import trace_text
-from conclave.reports.trace_data import trace_data
-from tests.reports.examples import Hasty, random_run
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.live.session import ExplorerSession
+from conclave.command.reports.text import trace_text
+from conclave.command.reports.trace_data import trace_data
+from tests.command.reports.examples import Hasty, random_run
 
 
 class Lottery(Election):

@@ -7,13 +7,13 @@ from itertools import product
 import pytest
 
 from conclave import Election, check, fault
-from conclave.reports.flow import PartitionSpan, partition_spans, wrap_partition_labels
-from conclave.reports.live.session import ExplorerSession
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.sequence.text import diagram_text
-from conclave.reports.text import trace_text
-from conclave.runs.trace import Trace
-from tests.reports.examples import Hasty, Served, random_run, run
+from conclave.command.reports.flow import PartitionSpan, partition_spans, wrap_partition_labels
+from conclave.command.reports.live.session import ExplorerSession
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.command.reports.text import trace_text
+from conclave.semantics.traces.trace import Trace
+from tests.command.reports.examples import Hasty, Served, random_run, run
 
 
 def split() -> Trace:

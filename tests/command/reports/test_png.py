@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
-from tests.reports.browser import CHROMIUM
+from tests.command.reports.browser import CHROMIUM
 
 BULLY = ["run", "bully", "n=2", "crashes=1", "restarts=1", "--property", "uniqueness", "--picture"]
 

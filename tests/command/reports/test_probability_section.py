@@ -5,9 +5,9 @@ from __future__ import annotations
 from fractions import Fraction
 from xml.etree import ElementTree
 
-from conclave.reports import notebook  # noqa: F401 - draws what is shown
-from conclave.reports.evidence import MAX_BARS, PALE_BARS_NOTE, distribution_svg, probability_section
-from conclave.runs.probabilistic_results import Average, Chances, Distribution, Value
+from conclave.command.reports import notebook  # noqa: F401 - draws what is shown
+from conclave.command.reports.evidence import MAX_BARS, PALE_BARS_NOTE, distribution_svg, probability_section
+from conclave.semantics.results.probabilistic_results import Average, Chances, Distribution, Value
 
 HALF = Distribution("rounds", *2 * [tuple(1 - Fraction(1, 2**k) for k in range(8))])
 CERTAIN = Value.exactly(1)

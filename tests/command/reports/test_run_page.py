@@ -10,12 +10,12 @@ import pytest
 
 from conclave import UNLIMITED, Election, Var, check, rule, within
 from conclave.command.main import main
-from conclave.reports.flow import idle_steps, message_flow
-from conclave.reports.run_page import run_report
-from conclave.runs.verdict import Outcome
+from conclave.command.reports.flow import idle_steps, message_flow
+from conclave.command.reports.run_page import run_report
+from conclave.semantics.results.verdict import Outcome
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hasty, Hostile, Served, busy_run, made_run, run, two_leaders
 from tests.random_cases import large
-from tests.reports.browser import Browser
-from tests.reports.examples import Hasty, Hostile, Served, busy_run, made_run, run, two_leaders
 
 
 class Balance(HTMLParser):

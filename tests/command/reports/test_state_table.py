@@ -5,8 +5,8 @@ from __future__ import annotations
 from enum import Enum
 
 from conclave import Bool, Map, Model, Optional, Range, Record, rule
-from conclave.reports.state_table import StateTable
-from conclave.runs.trace_text import format_variable
+from conclave.command.reports.state_table import StateTable
+from conclave.semantics.traces.trace_text import format_variable
 
 
 class Word(Enum):

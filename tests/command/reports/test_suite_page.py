@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.reports.run_page import suite_report
-from tests.reports.browser import Browser
-from tests.reports.suites import as_expected, differing, erring, mistaken
+from conclave.command.reports.run_page import suite_report
+from tests.command.reports.browser import Browser
+from tests.command.reports.suites import as_expected, differing, erring, mistaken
 
 ROWS = [as_expected(), differing("<script>alert(1)</script>"), mistaken(), erring()]
 

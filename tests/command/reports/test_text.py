@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from conclave import Bool, Map, Model, Range, Var, rule, when
-from conclave.reports.text import trace_text
-from tests.reports.examples import Hasty, Hostile, Hostility, run, two_leaders
+from conclave.command.reports.text import trace_text
+from tests.command.reports.examples import Hasty, Hostile, Hostility, run, two_leaders
 
 pytestmark = pytest.mark.quick
 
@@ -119,7 +119,7 @@ def test_a_model_error_names_the_line() -> None:
     last = trace_text(run(Lights(), "switch(i=0)", "burn_out(i=1)")).splitlines()[-1]
     source = Path(__file__).read_text().splitlines()
     line = next(k for k, text in enumerate(source, start=1) if "self.light[i + 2]" in text)
-    assert last.startswith(f"model error: tests/reports/test_text.py:{line}:")
+    assert last.startswith(f"model error: tests/command/reports/test_text.py:{line}:")
     assert last.endswith("3 is outside Range(0, 2), the domain of the map")
 
 

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from itertools import count
 
-from conclave.compiler import evaluate, execute
-from conclave.compiler.symbolic_values import NONE
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend import core
+from conclave.semantics.compiler import evaluate, execute
+from conclave.semantics.compiler.symbolic_values import NONE
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend import core
 
 DEEP = 100_000
 

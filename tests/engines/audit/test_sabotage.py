@@ -2,14 +2,14 @@
 
 import pytest
 
-from conclave.audit import by_coverage, random_runs
-from conclave.audit.discrepancy import AuditError
 from conclave.checking.run_engine import run_engine
-from conclave.native import expressions
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.transitions.expr import Op
-from tests.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
+from conclave.engines.audit import by_coverage, random_runs
+from conclave.engines.audit.discrepancy import AuditError
+from conclave.semantics.native import expressions
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.expr import Op
+from tests.engines.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
 from tests.random_cases import cases, some
 from tests.random_models import model_of
 
@@ -92,7 +92,7 @@ def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs
 @pytest.mark.parametrize("seed", range(cases(40)))
 @pytest.mark.sample(2)
 def test_random_runs_of_a_random_model_raise_no_false_alarm(seed, long_runs):
-    from conclave.compiler.compile import compile_model
+    from conclave.semantics.compiler.compile import compile_model
 
     model = model_of(seed).model()
     audit = random_runs.RandomRunAudit(compile_model(model, []), [])

@@ -9,8 +9,8 @@ import pytest
 
 from conclave import check
 from conclave.command.as_json import run_as_dict
-from conclave.reports.run_page import run_report
-from conclave.runs.interpreter import Interpreter
+from conclave.command.reports.run_page import run_report
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.random_cases import some
 
 pytestmark = pytest.mark.quick

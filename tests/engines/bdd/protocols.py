@@ -5,8 +5,8 @@ from __future__ import annotations
 from random import Random
 
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.random_models import RandomModel
 
 HEADER = """

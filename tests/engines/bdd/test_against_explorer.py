@@ -10,24 +10,24 @@ import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake
-from conclave.bdd.confirm import ConfirmationScript
-from conclave.bdd.properties import negate_state_property
-from conclave.bdd.prover import BddProver, Proved
-from conclave.bdd.subject import ProofSubject
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
-from conclave.compiler.compile import compile_model
+from conclave.engines.bdd.confirm import ConfirmationScript
+from conclave.engines.bdd.properties import negate_state_property
+from conclave.engines.bdd.prover import BddProver, Proved
+from conclave.engines.bdd.subject import ProofSubject
+from conclave.engines.smt.limits import Limits
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.smt.limits import Limits
-from tests.bdd.protocols import explored, protocol
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.replay import replay
+from tests.engines.bdd.protocols import explored, protocol
+from tests.engines.smt.breadth_first import explore, never_at, verdict
 from tests.models.caught import CAUGHT
 from tests.random_cases import is_full, large, some
 from tests.random_models import model_of
-from tests.smt.breadth_first import explore, never_at, verdict
 
 MEMORY = 1 << 30
 

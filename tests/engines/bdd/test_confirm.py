@@ -9,18 +9,18 @@ from functools import cache
 import pytest
 
 from conclave.base.deadline import GaveUp
-from conclave.bdd import confirm, discharge, encoding, queues
-from conclave.bdd.confirm import ConfirmationScript
-from conclave.bdd.proof import Diagram
-from conclave.bdd.prover import BddProver, Proved
-from conclave.bdd.subject import proof_subject
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
-from conclave.liveness.resolve import resolve_atoms
+from conclave.engines.bdd import confirm, discharge, encoding, queues
+from conclave.engines.bdd.confirm import ConfirmationScript
+from conclave.engines.bdd.proof import Diagram
+from conclave.engines.bdd.prover import BddProver, Proved
+from conclave.engines.bdd.subject import proof_subject
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.smt.limits import Limits
 from conclave.models.bully import Bully
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.smt.limits import Limits
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
 
 
 @cache
@@ -144,6 +144,6 @@ def test_a_time_limit_that_suffices_for_z3_suffices_for_the_certificate(tmp_path
     pytest.importorskip("cvc5")
     file = tmp_path / "proof.smt2"
     run_engine(Request(Bully(n=2, crashes=1), "bully", ["uniqueness"], options={"certificate": file}), "bdd")
-    monkeypatch.setattr("conclave.smt.script.FreshWorker.ask", late)
+    monkeypatch.setattr("conclave.engines.smt.script.FreshWorker.ask", late)
     check = check_certificate(file)[1]
     assert check.accepted and check.reason.endswith("; cvc5 did not decide all obligations: out of time")

@@ -11,18 +11,18 @@ import pytest
 
 from conclave import Model
 from conclave.base.deadline import Deadline
-from conclave.bdd import confirm, prover
-from conclave.bdd.diagrams import TransitionRelation
-from conclave.bdd.discharge import Confirmation
-from conclave.bdd.encoding import Encoding
-from conclave.bdd.prover import Abstraction, Attempt
-from conclave.checking.engines.bdd import verdicts as bdd
+from conclave.checking.adapters.bdd import verdicts as bdd
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.compiler.compile import compile_model
+from conclave.engines.bdd import confirm, prover
+from conclave.engines.bdd.diagrams import TransitionRelation
+from conclave.engines.bdd.discharge import Confirmation
+from conclave.engines.bdd.encoding import Encoding
+from conclave.engines.bdd.prover import Abstraction, Attempt
 from conclave.models.bully import Bully
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large
 
 
@@ -199,12 +199,11 @@ print(conclave.check("bully", n=2, properties="uniqueness", engine="bdd", memory
 @pytest.mark.parametrize("spare", [60, large(150), large(300)])
 def test_too_little_address_space_is_no_abort(engine: str, spare: int) -> None:
     code = f"""
-import resource, conclave, conclave.bdd.prover, conclave.confluence.reduction, conclave.search.exploration
-conclave.check("chang-roberts", n=2, engine="explorer")
-pages = int(open("/proc/self/statm").read().split()[0])
-limit = pages * resource.getpagesize() + ({spare} << 20)
-resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
-print(len(conclave.check("chang-roberts", n=3, properties="uniqueness", engine={engine!r}).violated))
+import resource, conclave, conclave.engines.bdd.prover, conclave.engines.confluence.reduction,
+conclave.engines.search.exploration conclave.check("chang-roberts", n=2, engine="explorer") pages =
+int(open("/proc/self/statm").read().split()[0]) limit = pages * resource.getpagesize() + ({spare} << 20)
+resource.setrlimit(resource.RLIMIT_AS, (limit, limit)) print(len(conclave.check("chang-roberts", n=3,
+properties="uniqueness", engine={engine!r}).violated))
 """
     environment = {name: value for name, value in os.environ.items() if name != "OXIDD_STACK_SIZE"}
     assert subprocess.check_output([sys.executable, "-c", code], text=True, env=environment).strip() == "0"

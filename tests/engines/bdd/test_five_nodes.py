@@ -5,15 +5,15 @@ from __future__ import annotations
 import pytest
 
 from conclave import Election, rule, when
-from conclave.bdd.prover import BddProver
-from conclave.bdd.subject import proof_subject
 from conclave.checking.run_engine import run_engine
-from conclave.liveness.resolve import resolve_atoms
+from conclave.engines.bdd.prover import BddProver
+from conclave.engines.bdd.subject import proof_subject
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.models.bully import Bully, Kind, Phase
 from conclave.models.ring import Ring
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large
 
 

@@ -8,8 +8,8 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, share
 from tests.random_models import RandomModel
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
 from tests.random_models import RandomModel
 
 BEATING = """

@@ -8,26 +8,26 @@ from pathlib import Path
 import pytest
 
 from conclave import Election, Map, Network, Optional, receive, rule, when, within
-from conclave.bdd import confirm
-from conclave.bdd.confirm import ConfirmationScript
-from conclave.bdd.discharge import Confirmation
-from conclave.bdd.proof import RankKind
-from conclave.bdd.prover import BddProver, Proved
-from conclave.bdd.ranking import Ranking
-from conclave.bdd.subject import proof_subject
-from conclave.checking.engines.bdd import verdicts
+from conclave.checking.adapters.bdd import verdicts
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.sampling import with_sampled_sizes
 from conclave.checking.verify_certificate import check_certificate
+from conclave.engines.bdd import confirm
+from conclave.engines.bdd.confirm import ConfirmationScript
+from conclave.engines.bdd.discharge import Confirmation
+from conclave.engines.bdd.proof import RankKind
+from conclave.engines.bdd.prover import BddProver, Proved
+from conclave.engines.bdd.ranking import Ranking
+from conclave.engines.bdd.subject import proof_subject
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.smt.limits import Limits
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
-from conclave.liveness.resolve import resolve_atoms
 from conclave.models.plain.bully import PlainBully
 from conclave.models.ring_tolerant import RingTolerant
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.smt.limits import Limits
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 
 
 class Asking(Election):
@@ -163,7 +163,7 @@ def test_z3_has_a_shorter_limit_in_the_default_engine(monkeypatch) -> None:
 
 
 def test_a_certificate_says_whether_it_keeps_the_bounds_on_links(tmp_path) -> None:
-    kept = check_certificate(Path(__file__).parents[1] / "released" / "bound-on-a-link" / "bounded.smt2")[1]
+    kept = check_certificate(Path(__file__).parents[2] / "released" / "bound-on-a-link" / "bounded.smt2")[1]
     assert kept.accepted and kept.limits
 
     file = tmp_path / "proof.smt2"

@@ -11,8 +11,8 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
 from conclave.checking.run_engine import run_engine
-from conclave.runs.verdict import Outcome
-from tests.bdd.protocols import explored
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.bdd.protocols import explored
 from tests.random_cases import cases
 from tests.random_models import RandomModel
 

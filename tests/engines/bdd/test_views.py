@@ -8,22 +8,22 @@ from dataclasses import replace
 
 import pytest
 
-from conclave.bdd.confirm import ConfirmationScript
-from conclave.bdd.encoding import Encoding
-from conclave.bdd.proof import Diagram, Proof
-from conclave.bdd.prover import Abstraction, Attempt
-from conclave.bdd.simulation import _contains
-from conclave.bdd.subject import proof_subject
-from conclave.bdd.variables import Unsupported
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
+from conclave.engines.bdd.confirm import ConfirmationScript
+from conclave.engines.bdd.encoding import Encoding
+from conclave.engines.bdd.proof import Diagram, Proof
+from conclave.engines.bdd.prover import Abstraction, Attempt
+from conclave.engines.bdd.simulation import _contains
+from conclave.engines.bdd.subject import proof_subject
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.smt.limits import Limits
 from conclave.models.ring import Ring
-from conclave.runs.request import Request
-from conclave.smt.limits import Limits
-from tests.bdd.protocols import protocol
+from conclave.semantics.requests.request import Request
+from tests.engines.bdd.protocols import protocol
+from tests.engines.smt.breadth_first import explore
 from tests.random_cases import large
 from tests.random_models import RandomModel
-from tests.smt.breadth_first import explore
 
 
 def views_of(model) -> tuple[Attempt, Proof, object]:
@@ -61,7 +61,7 @@ def test_random_protocols(first: int) -> None:
 
 
 def test_z3_checks_each_part(monkeypatch) -> None:
-    monkeypatch.setattr("conclave.bdd.confirm.find_escaping_step", lambda *_: "")
+    monkeypatch.setattr("conclave.engines.bdd.confirm.find_escaping_step", lambda *_: "")
     _, proof, subject = views_of(Ring(n=2, crashes=1))
     assert refuted(subject, proof) == ""
 

@@ -9,19 +9,19 @@ import pytest
 
 from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
-from conclave.checking.engines.por import verdicts as reduced_check
+from conclave.checking.adapters.por import verdicts as reduced_check
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
+from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.search.symmetry import symmetry_reduction
-from tests.actors.copying import generated
-from tests.actors.test_against_copies import class_of
-from tests.confluence.protocols import protocol
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.confluence.protocols import protocol
 from tests.models.caught import CAUGHT
 from tests.random_cases import large, some
+from tests.systems.actors.copying import generated
+from tests.systems.actors.test_against_copies import class_of
 
 MEMORY = 1 << 30
 
@@ -114,7 +114,7 @@ def compare_actors(seed: int) -> bool:
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, [0, *range(2, 100)])])
 def test_random_actors(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.confluence.reduction.COSTLY_NODES", float("inf"))
+    monkeypatch.setattr("conclave.engines.confluence.reduction.COSTLY_NODES", float("inf"))
     is_reduced = compare_actors(seed)
     assert is_reduced or seed != 1
 
@@ -138,5 +138,5 @@ def test_shipped_mistakes_are_found(name: str) -> None:
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, range(2, 12))])
 def test_the_explorer_answers_for_actors_if_the_proof_is_costly(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.confluence.reduction.COSTLY_NODES", 0)
+    monkeypatch.setattr("conclave.engines.confluence.reduction.COSTLY_NODES", 0)
     assert not compare_actors(seed)

@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 
 from conclave import check
-from conclave.checking.engines.por import engine
+from conclave.checking.adapters.por import engine
 from conclave.checking.run_engine import run_engine
-from conclave.confluence import reduction
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.search import exploration
-from conclave.search.memory import state_graph
-from tests.confluence.protocols import protocol
+from conclave.engines.confluence import reduction
+from conclave.engines.search import exploration
+from conclave.engines.search.memory import state_graph
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+from tests.engines.confluence.protocols import protocol
 from tests.random_cases import cases
 
 

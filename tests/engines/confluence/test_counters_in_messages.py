@@ -24,13 +24,13 @@ from conclave import (
     rule,
     when,
 )
-from conclave.bdd.subject import SLOTS
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.engines.bdd.subject import SLOTS
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.confluence.counter_protocols import FORMATS, counter_protocol
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.confluence.counter_protocols import FORMATS, counter_protocol
 from tests.random_cases import large
 
 MEMORY = 1 << 30

@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given, settings
 
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.engines.por.endless_runs import EndlessRuns
+from conclave.checking.adapters.por.endless_runs import EndlessRuns
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from tests.generation import retries as generated
 from tests.generation.retries import LEADS, Action, Retries, retries
 from tests.language.snippets import load_class

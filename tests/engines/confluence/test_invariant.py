@@ -7,11 +7,11 @@ import pytest
 from hypothesis import Phase, given, settings
 
 from conclave import UNLIMITED
-from conclave.compiler.compile import compile_model
-from conclave.confluence.commutation import AbstractSystem
-from conclave.confluence.timing import due_cells
-from conclave.runs.interpreter import Interpreter
-from tests.confluence.test_endless_runs import model_of
+from conclave.engines.confluence.commutation import AbstractSystem
+from conclave.engines.confluence.timing import due_cells
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.engines.confluence.test_endless_runs import model_of
 from tests.generation.retries import Retries, retries
 from tests.random_cases import cases
 

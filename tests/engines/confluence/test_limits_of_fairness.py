@@ -2,8 +2,8 @@
 
 import pytest
 
-from conclave.runs.verdict import Outcome
-from tests.confluence.test_endless_runs import both_engines
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.confluence.test_endless_runs import both_engines
 from tests.language.snippets import load_class
 
 FRAME = """

@@ -29,7 +29,7 @@ from conclave import (
     within,
 )
 from conclave.base.deadline import Cause
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large
 
 

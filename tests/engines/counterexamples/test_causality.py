@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from conclave.counterexamples.causality import CausalGraph
-from tests.reports.examples import Hasty, Served, run
+from conclave.engines.counterexamples.causality import CausalGraph
+from tests.command.reports.examples import Hasty, Served, run
 
 
 def needs(causes: CausalGraph) -> set[tuple[int, int]]:

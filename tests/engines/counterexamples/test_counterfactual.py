@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from conclave import Bool, Counter, Election, Map, Model, Network, Range, Var, check, fault, receive, rule, when
-from conclave.counterexamples.counterfactual import Counterfactual, Intervention
+from conclave.command.reports.flow import message_flow
+from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.language.properties import Property, Scope
-from conclave.reports.flow import message_flow
-from conclave.runs.arrows import MessageOutcome
-from tests.reports.examples import run
+from conclave.semantics.traces.arrows import MessageOutcome
+from tests.command.reports.examples import run
 
 
 class Stuck(Election):

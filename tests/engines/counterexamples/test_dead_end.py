@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from conclave import AG, EF, EX, Bool, Model, Var, atom, implies, recoverable, rule, when
-from conclave.counterexamples.confirm import confirm_dead_end
-from conclave.counterexamples.why_temporal import explain_dead_end
+from conclave.engines.counterexamples.confirm import confirm_dead_end
+from conclave.engines.counterexamples.why_temporal import explain_dead_end
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.properties import ReportHints
 from conclave.language.steps import Step
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
 
 
 class Door(Model):

@@ -14,13 +14,13 @@ import pytest
 from conclave import assert_holds, check
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.counterexamples.false_parts import evaluation
-from conclave.counterexamples.false_parts.finding import with_false_parts
+from conclave.command.reports.false_parts import false_part_lines
+from conclave.engines.counterexamples.false_parts import evaluation
+from conclave.engines.counterexamples.false_parts.finding import with_false_parts
 from conclave.language.properties import invariants_of
-from conclave.reports.false_parts import false_part_lines
-from conclave.runs.condition import Condition
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.condition import Condition
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
 from tests.random_cases import cases, middle
 
 HEAD = """from conclave import *

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from conclave import ANY, UNLIMITED
-from conclave.counterexamples.blame import FaultEvents
-from tests.reports.examples import Hasty, run
+from conclave.engines.counterexamples.blame import FaultEvents
+from tests.command.reports.examples import Hasty, run
 
 
 def test_message_lost_in_a_crash_or_sent_to_a_crashed_node() -> None:

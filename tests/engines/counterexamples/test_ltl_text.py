@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.counterexamples.why_temporal import describe_failure, describe_false, describe_true
+from conclave.engines.counterexamples.why_temporal import describe_failure, describe_false, describe_true
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position
 from conclave.language.formulas.formula import (
     Formula,
     always,
@@ -17,7 +18,6 @@ from conclave.language.formulas.formula import (
     next_,
     step,
 )
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position
 
 
 def run(*moments: str, loop_start: int) -> ObservedRun:

@@ -7,14 +7,14 @@ from itertools import permutations
 import pytest
 
 from conclave import UNLIMITED
-from conclave.counterexamples.reordering import REORDERED, count_switches, reorder_trace
-from conclave.reports.evidence import trace_player
-from conclave.reports.markup import escape
-from conclave.reports.sequence.text import diagram_text
-from conclave.reports.text import trace_text
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.trace import Trace
-from tests.reports.examples import Hasty, busy_run, run
+from conclave.command.reports.evidence import trace_player
+from conclave.command.reports.markup import escape
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.command.reports.text import trace_text
+from conclave.engines.counterexamples.reordering import REORDERED, count_switches, reorder_trace
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.trace import Trace
+from tests.command.reports.examples import Hasty, busy_run, run
 
 
 def always(trace: Trace) -> bool:

@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 import pytest
 
-from conclave.counterexamples.minimization import simplest_path
-from conclave.liveness.graph.csr import Graph
+from conclave.engines.counterexamples.minimization import simplest_path
+from conclave.engines.liveness.graph.csr import Graph
 from tests.random_cases import cases
 
 LABELS, ACTORS = 8, 3

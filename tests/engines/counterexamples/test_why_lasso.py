@@ -9,8 +9,8 @@ from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.paxos import Paxos
-from conclave.runs.request import Request
-from conclave.runs.verdict import Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Verdict
 from tests.examples.runs import Resend
 
 

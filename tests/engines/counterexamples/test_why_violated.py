@@ -9,12 +9,12 @@ import pytest
 
 from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, receive, rule, when
 from conclave.checking.loading.find_model import find_model
-from conclave.counterexamples.why_violated import explain_violation
+from conclave.engines.counterexamples.why_violated import explain_violation
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.trace import Trace
+from tests.command.reports.examples import Hasty, run
 from tests.random_cases import large
-from tests.reports.examples import Hasty, run
 
 
 def told(trace: Trace) -> tuple[str, frozenset[int]]:

@@ -12,17 +12,17 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.formulas import has_quantifier
-from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term, finite_kind
-from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.formulas import has_quantifier
+from conclave.engines.every_n.translation.records import RecordValue
+from conclave.engines.every_n.translation.signature import NIL, Leaf, N, Term, as_term, finite_kind
+from conclave.engines.every_n.translation.transitions import GuardedTransition
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.values import to_view
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.steps import Step as Taken
-from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 
 FAR = -1000
 """What None is here: a number that no small model gets to."""

@@ -1,6 +1,6 @@
 import pytest
 
-from conclave.checking.engines.every_n import engine
+from conclave.checking.adapters.every_n import engine
 
 
 @pytest.fixture(autouse=True)

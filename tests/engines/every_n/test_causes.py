@@ -6,9 +6,9 @@ from random import Random
 import numpy as np
 import pytest
 
-from conclave.every_n.guessing.clauses import HittingSets, SampledRows
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
+from conclave.engines.every_n.guessing.clauses import HittingSets, SampledRows
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases, large
 from tests.random_models import RandomModel

@@ -12,20 +12,20 @@ import z3
 
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
-from conclave.every_n.certificate import certificate_text
-from conclave.every_n.invariants.goals import translate_goal
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation import sampled as validation
+from conclave.engines.every_n.certificate import certificate_text
+from conclave.engines.every_n.invariants.goals import translate_goal
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation import sampled as validation
+from conclave.engines.smt.certificate import CertificateSubject
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.smtlib import NotSmtLib, commands, tokenize
 from conclave.language.model import Model
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.redlock import Redlock
-from conclave.smt.certificate import CertificateSubject
-from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib, commands, tokenize
 from conclave.specs.election import uniqueness
-from tests.every_n.small_models import Chosen
+from tests.engines.every_n.small_models import Chosen
 from tests.random_cases import large, some
 
 MODEL = f"{Path(__file__).parent / 'small_models.py'}:Promoted"

@@ -12,21 +12,21 @@ import pytest
 from benchmarks.elections import DRAFTS
 from conclave import Election, Map, Param, Range, check, lemma, measure, rule, when
 from conclave.command.as_json import verdict_as_dict
+from conclave.command.reports.run_page import run_report
 from conclave.command.show import show_run
-from conclave.every_n.diagnosis.explanation import explain
-from conclave.every_n.diagnosis.facts import parts_of
-from conclave.every_n.invariants.goals import translate_goal
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.invariants.structures import map_entries
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
+from conclave.engines.every_n.diagnosis.explanation import explain
+from conclave.engines.every_n.diagnosis.facts import parts_of
+from conclave.engines.every_n.invariants.goals import translate_goal
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.invariants.structures import map_entries
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.model import Model
-from conclave.reports.run_page import run_report
-from conclave.runs.failed_proof import FailedProof
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.property_selection import state_properties
-from conclave.runs.swarm import random_run
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.failed_proof import FailedProof
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases
 

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import Election, Map, check, lemma, rule
-from conclave.every_n.prover import InvariantProver
+from conclave.engines.every_n.prover import InvariantProver
 
 
 class Rush(Election):

@@ -8,12 +8,12 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave import Bool, Election, Map, rule, when
-from conclave.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
-from conclave.every_n.invariants import lemma_selection
-from conclave.every_n.invariants.goals import translate_goal
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib
+from conclave.engines.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
+from conclave.engines.every_n.invariants import lemma_selection
+from conclave.engines.every_n.invariants.goals import translate_goal
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.smtlib import NotSmtLib
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases
 

@@ -9,10 +9,10 @@ import pytest
 
 from conclave import Anything, Election, Map, Network, Param, Set, check, receive, rule, when
 from conclave.command.main import main
-from conclave.every_n.certificate import TRANSLATION
-from conclave.every_n.invariants import lemma_selection
-from conclave.every_n.prover import InvariantProver
-from conclave.runs.verdict import Outcome
+from conclave.engines.every_n.certificate import TRANSLATION
+from conclave.engines.every_n.invariants import lemma_selection
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.semantics.results.verdict import Outcome
 from conclave.specs.election import uniqueness
 from tests.random_cases import large, middle
 

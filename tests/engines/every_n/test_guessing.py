@@ -6,12 +6,12 @@ import pytest
 
 from conclave.checking.loading.find_model import models_in_file
 from conclave.command.main import main
-from conclave.every_n.guessing.candidates import Candidates
-from conclave.every_n.prover import InvariantProver
+from conclave.engines.every_n.guessing.candidates import Candidates
+from conclave.engines.every_n.prover import InvariantProver
 from conclave.specs.election import uniqueness
 from tests.random_cases import large
 
-DRAFTS = Path(__file__).parents[2] / "benchmarks" / "elections"
+DRAFTS = Path(__file__).parents[3] / "benchmarks" / "elections"
 OPTIONS = ["--engine", "every-n", "--property", "uniqueness", "--threads", "1"]
 
 

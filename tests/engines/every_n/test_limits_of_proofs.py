@@ -3,9 +3,9 @@
 import pytest
 
 from benchmarks.drafts.tally import Tally
-from conclave.every_n.coverage import Coverage
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS
+from conclave.engines.every_n.coverage import Coverage
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
 
 
 @pytest.mark.sample(1)

@@ -14,22 +14,22 @@ import z3
 from conclave.base.errors import ConclaveError
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.comparing.mutants import mutants_of
-from conclave.every_n.invariants.goals import translate_goal
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.transitions import GuardedTransition, translate_rules
+from conclave.engines.every_n.invariants.goals import translate_goal
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.transitions import GuardedTransition, translate_rules
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.paxos import Paxos
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.interpreter import StepOutcome
-from conclave.runs.request import Request
-from conclave.runs.trace import Trace
+from conclave.regression.comparing.mutants import mutants_of
+from conclave.semantics.interpreter.interpreter import StepOutcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import Trace
 from conclave.specs.election import uniqueness
-from tests.every_n.against_interpreter import Instance
+from tests.engines.every_n.against_interpreter import Instance
 from tests.models import mutants_paxos
 from tests.random_cases import is_full, large, some
 

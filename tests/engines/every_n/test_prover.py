@@ -10,10 +10,10 @@ import z3
 
 from conclave import Record, receive
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation.sampled import SampledValidation
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
@@ -26,9 +26,9 @@ from conclave.models.raft import Raft
 from conclave.models.ring import Ring
 from conclave.models.zookeeper import Zookeeper
 from conclave.specs.election import uniqueness
-from tests.every_n import false_claims
-from tests.every_n import small_models as small
-from tests.every_n.test_diagnosis import explained
+from tests.engines.every_n import false_claims
+from tests.engines.every_n import small_models as small
+from tests.engines.every_n.test_diagnosis import explained
 from tests.models import mutants_randomized
 from tests.random_cases import large
 
@@ -199,7 +199,7 @@ def test_leaders_of_raft_have_all_that_is_committed() -> None:
 
 @pytest.mark.middle
 def test_guessing_ends_at_its_limit_with_a_state_to_rule_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.every_n.invariants.proof.MAX_CTIS", 1)
+    monkeypatch.setattr("conclave.engines.every_n.invariants.proof.MAX_CTIS", 1)
     prover = InvariantProver(ChangRoberts())
     gap = prover.prove(uniqueness)
     assert isinstance(gap, ProofGap)

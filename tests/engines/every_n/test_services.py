@@ -9,8 +9,8 @@ import pytest
 
 from conclave import Param, Record, when
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.models.latch import Latch
@@ -27,8 +27,8 @@ from conclave.models.promotion import Promotion
 from conclave.models.redlock import Redlock
 from conclave.models.sentinel import Kind, Sentinel
 from conclave.specs.election import uniqueness
-from tests.every_n.test_diagnosis import explained
-from tests.every_n.waiting_lines import WaitingLines
+from tests.engines.every_n.test_diagnosis import explained
+from tests.engines.every_n.waiting_lines import WaitingLines
 from tests.random_cases import large
 
 

@@ -6,10 +6,10 @@ from random import Random
 
 import numpy as np
 
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.language.formulas import formula as f
 from conclave.language.rules import Fairness
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
 
 from .oracle import Case
 

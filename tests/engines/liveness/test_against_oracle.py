@@ -8,11 +8,11 @@ import networkx
 import numpy as np
 import pytest
 
+from conclave.engines.liveness import decide, run_graph
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl import fair_loops
 from conclave.language.rules import Fairness
-from conclave.liveness import decide, run_graph
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl import fair_loops
 from tests.random_cases import cases, some
 
 from . import oracle

@@ -7,11 +7,11 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness import ctl, decide
+from conclave.engines.liveness.ctl import CtlChecker
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.language.formulas.formula import AF, AG, EF, EG, EX, CtlFormula, atom, eventually, recoverable, step
-from conclave.liveness import ctl, decide
-from conclave.liveness.ctl import CtlChecker
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.valuation import Valuation
 from tests.random_cases import cases
 
 from . import oracle

@@ -28,7 +28,7 @@ from conclave import (
     when,
 )
 from conclave.errors import ModelMistake
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases
 
 VALUES, NODES, CHOICES = 4, 2, 2

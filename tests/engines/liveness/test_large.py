@@ -5,12 +5,12 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from conclave.engines.liveness.costs.bounds import cost_bounds
+from conclave.engines.liveness.decide import check
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.language.formulas.formula import eventually, leads_to
 from conclave.language.rules import Fairness
-from conclave.liveness.costs.bounds import cost_bounds
-from conclave.liveness.decide import check
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
 
 STATES, TRANSITIONS, LAYERS, GROUPS = 1_500_000, 14_000_000, 60, 28
 

@@ -5,9 +5,9 @@ from itertools import product
 import pytest
 
 from conclave import Model, Network, Param, Range, Var, always, atom, check, eventually, receive, rule, temporal, when
-from conclave.compiler.compile import compile_model
-from conclave.liveness.graph.labels import queues_with_unstable_head
-from conclave.runs.verdict import Outcome
+from conclave.engines.liveness.graph.labels import queues_with_unstable_head
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import middle
 
 

@@ -5,6 +5,9 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from conclave.engines.liveness.decide import TemporalResult, check
+from conclave.engines.liveness.graph.csr import STUTTER, Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.language.formulas.formula import (
     Formula,
     always,
@@ -18,9 +21,6 @@ from conclave.language.formulas.formula import (
     step,
 )
 from conclave.language.rules import Fairness
-from conclave.liveness.decide import TemporalResult, check
-from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.fairness import FairnessGroups
 
 pytestmark = pytest.mark.quick
 

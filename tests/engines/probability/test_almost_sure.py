@@ -29,8 +29,8 @@ from conclave.checking.saved.saved_run import save
 from conclave.command.main import main
 from conclave.errors import ModelMistake
 from conclave.models.randomized import Randomized
-from conclave.runs.verdict import Outcome
-from tests.probability.random_elections import fails_by_enumeration, fails_by_storm, random_election
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.probability.random_elections import fails_by_enumeration, fails_by_storm, random_election
 from tests.random_cases import cases
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")

@@ -8,15 +8,15 @@ import pytest
 
 from conclave import check
 from conclave.checking.verdicts.temporal import decide
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.probability.mdp import build_mdp
+from conclave.engines.probability.queries import ReachabilityQuery
+from conclave.engines.search.exploration import explore
 from conclave.language.formulas.formula import Atom, eventually
-from conclave.liveness.run_graph import RunGraph
-from conclave.probability.mdp import build_mdp
-from conclave.probability.queries import ReachabilityQuery
-from conclave.runs.probabilistic_results import Value
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.probabilistic_results import Value
 from tests.checking.fair_models import MODELS, with_random_fairness
-from tests.liveness.ltl.test_growing_counters import InOrder
+from tests.engines.liveness.ltl.test_growing_counters import InOrder
 from tests.random_cases import cases, some
 
 pytestmark = pytest.mark.quick

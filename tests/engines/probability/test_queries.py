@@ -11,12 +11,12 @@ import numpy as np
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.probability import values
+from conclave.engines.probability.mdp import ModelMdp
+from conclave.engines.probability.queries import ReachabilityQuery
 from conclave.language.rules import Fairness
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.probability import values
-from conclave.probability.mdp import ModelMdp
-from conclave.probability.queries import ReachabilityQuery
-from conclave.runs.probabilistic_results import Value
+from conclave.semantics.results.probabilistic_results import Value
 from tests.random_cases import cases
 
 from .naive import Choice, Table, end_components, is_fair, likeliest, mean, means

@@ -13,9 +13,9 @@ import pytest
 from benchmarks import storm
 from conclave import Bool, Election, Model, Param, Range, Timer, Uniform, Var, Weighted, check, invariant, rule, when
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.probability import distribution, values
-from conclave.probability.umb import reward_names
-from conclave.runs.probabilistic_results import Value, format_percent, format_rounded
+from conclave.engines.probability import distribution, values
+from conclave.engines.probability.umb import reward_names
+from conclave.semantics.results.probabilistic_results import Value, format_percent, format_rounded
 from tests.checking.quantitative.test_probabilities import chances
 from tests.random_cases import cases, large
 

@@ -8,8 +8,8 @@ import tarfile
 
 import numpy as np
 
-from conclave.probability.umb import umb_archive
-from tests.probability.test_queries import prospect_of
+from conclave.engines.probability.umb import umb_archive
+from tests.engines.probability.test_queries import prospect_of
 
 from .naive import Choice
 

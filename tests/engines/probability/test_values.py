@@ -9,7 +9,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.probability.values import common_denominator, simplest_fraction
+from conclave.engines.probability.values import common_denominator, simplest_fraction
 
 small = st.fractions(0, 9, max_denominator=40)
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 import numpy as np
 
 from conclave.base.worker import wait_for_message
-from conclave.compiler.compile import compile_model
+from conclave.engines.search.background_compile import BackgroundCompile
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.ring import Ring
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.runs.forecast import Budget
-from conclave.runs.progress import Progress
-from conclave.search.background_compile import BackgroundCompile
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.progress import Progress
 
 
 def search_of(native: NativeSystem) -> MemorySearch:

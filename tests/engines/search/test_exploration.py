@@ -8,21 +8,21 @@ from pathlib import Path
 
 import pytest
 
-from conclave.actors.sandbox import without_collector
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.states import exploration_result, stop_reason
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.search import SearchStatus
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.progress import Progress
-from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.search.exploration import explore
-from conclave.search.search import SearchStatus
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.replay import replay
+from conclave.systems.actors.sandbox import without_collector
 from tests.examples.coin import Counter, Greedy
 
 MEMORY = 256 << 20
@@ -104,7 +104,7 @@ def test_too_little_memory_to_start_is_reported_with_a_remedy() -> None:
 def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     """28 bits number the states of a shard; more memory would not help."""
     for module in ("shard", "growth", "memory_search"):
-        monkeypatch.setattr(f"conclave.search.memory.{module}.MAX_SHARD_STATES", 700)
+        monkeypatch.setattr(f"conclave.engines.search.memory.{module}.MAX_SHARD_STATES", 700)
     exploration = explore(Request(ChangRoberts(n=5), memory=1 << 30), [])
     search = exploration.search.all_in_memory
     assert search.status is SearchStatus.OUT_OF_MEMORY and max(shard.states for shard in search.shards) <= 700

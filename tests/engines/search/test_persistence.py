@@ -14,9 +14,9 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.suites.suite import Configuration, read_suite, suite_files
+from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.examples.coin import Counter
 from tests.random_cases import is_full, some
 

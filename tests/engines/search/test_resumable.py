@@ -11,15 +11,15 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.resumable import ResumableSearch
-from conclave.search.search import SearchStatus
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.disk.disk_search import DiskSearch
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.resumable import ResumableSearch
+from conclave.engines.search.search import SearchStatus
+from tests.engines.search.memory.machines import chang_roberts, table_machine
+from tests.engines.search.memory.naive import Naive, tables
 from tests.random_cases import cases, large
-from tests.search.memory.machines import chang_roberts, table_machine
-from tests.search.memory.naive import Naive, tables
 
 SIZES = (32935, 215015, 22)
 """Of Chang and Roberts, ten nodes in a fixed order: counted by SPIN, TLC and Rumur."""
@@ -162,7 +162,7 @@ def test_random_tables_resumed_at_any_level(table: dict[str, Any], masks: tuple[
 
 
 def test_a_full_disk_ends_the_search_and_breaks_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    from conclave.search.disk import files
+    from conclave.engines.search.disk import files
 
     def no_room(self: files.RowWriter, rows: files.Words) -> None:
         raise OSError(28, "No space left on device")
@@ -187,7 +187,7 @@ def test_a_full_disk_ends_the_search_and_breaks_nothing(tmp_path: Path, monkeypa
 def test_an_in_memory_search_continues_if_a_checkpoint_cannot_be_written(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from conclave.search.disk import files
+    from conclave.engines.search.disk import files
 
     def no_room(self: files.RowWriter, rows: files.Words) -> None:
         raise OSError(28, "No space left on device")

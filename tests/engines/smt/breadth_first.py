@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from conclave.language.data.types import FifoLeaf
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
-from conclave.runs.verdict import Outcome
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.expr import Expr, Sort, Terms
-from conclave.transitions.system import CellState, Predicate, TransitionSystem
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
 
 
 @dataclass

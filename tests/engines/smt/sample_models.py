@@ -32,9 +32,9 @@ from conclave import (
     rule,
     when,
 )
-from conclave.compiler.compile import compile_model
-from conclave.smt.encoding import Encoding
-from conclave.transitions.system import TransitionSystem
+from conclave.engines.smt.encoding import Encoding
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.system import TransitionSystem
 
 
 class Color(Enum):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from tests.smt.mutants import Forwarding, Hasty, Talkative
-from tests.smt.sample_models import Elapsing, Standing
+from tests.engines.smt.mutants import Forwarding, Hasty, Talkative
+from tests.engines.smt.sample_models import Elapsing, Standing
 
 SMALL: dict[str, Model] = {
     "original": ChangRoberts(n=3),

@@ -6,10 +6,10 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.variables import StateVector, flatten, literal
 from conclave.language.data import types
-from conclave.smt.numbers import Term
-from conclave.smt.variables import StateVector, flatten, literal
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 
 
 def values_of(of: types.Type) -> st.SearchStrategy[Any]:

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import z3
 
-from conclave.smt.bit_blasting import BitBlaster
-from conclave.smt.circuit import Circuit
+from conclave.engines.smt.bit_blasting import BitBlaster
+from conclave.engines.smt.circuit import Circuit
 
 WIDTH = 4
 NUMBERS: dict[str, Callable[[Any, Any], Any]] = {

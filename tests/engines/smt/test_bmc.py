@@ -7,28 +7,28 @@ import random
 import pytest
 
 from conclave import ANY, Param, Range, Var, rule, when
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt import bmc, sat
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.bmc import BoundedSearch
+from conclave.engines.smt.effort import Effort
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
+from conclave.engines.smt.limits import ConflictLimitReached, Limits
+from conclave.engines.smt.rounds import RoundUnrolling
+from conclave.engines.smt.sat import Z3Solver
 from conclave.language.model import Model
 from conclave.language.properties import Scope
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.replay import replay
-from conclave.runs.verdict import Outcome
-from conclave.smt import bmc, sat
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import Effort
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal, SymbolicResult
-from conclave.smt.limits import ConflictLimitReached, Limits
-from conclave.smt.rounds import RoundUnrolling
-from conclave.smt.sat import Z3Solver
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
+from tests.engines.smt.breadth_first import explore, never_at, verdict
+from tests.engines.smt.determinism import printed_with_any_hashes
+from tests.engines.smt.mutants import PROPERTIES, Forwarding, Hasty, Talkative
+from tests.engines.smt.sample_models import Elapsing, Standing, Token
 from tests.random_cases import some
-from tests.smt.breadth_first import explore, never_at, verdict
-from tests.smt.determinism import printed_with_any_hashes
-from tests.smt.mutants import PROPERTIES, Forwarding, Hasty, Talkative
-from tests.smt.sample_models import Elapsing, Standing, Token
 
 RINGS = ("original", "forwarding", "hasty", "talkative", "crash")
 
@@ -151,9 +151,9 @@ def test_limits_are_heeded(limits: Limits, reason: str, monkeypatch: pytest.Monk
 
 
 ASK = """
-from conclave.compiler.compile import compile_model
-from tests.smt.mutants import PROPERTIES, Forwarding
-from tests.smt.test_bmc import rounds_of, search
+from conclave.semantics.compiler.compile import compile_model
+from tests.engines.smt.mutants import PROPERTIES, Forwarding
+from tests.engines.smt.test_bmc import rounds_of, search
 from conclave.language.properties import Scope
 system = compile_model(Forwarding(n=3), [PROPERTIES["one leader"]])
 found = search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 12)

@@ -9,17 +9,17 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.certificate import CertificateSubject, certificate, parse_subject
+from conclave.engines.smt.certificate_check import verify
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.invariant_proof import prove_by_enumeration
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck
 from conclave.language.parameter_text import instantiate, parse_parameters
-from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import CertificateSubject, certificate, parse_subject
-from conclave.smt.certificate_check import verify
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.invariant_proof import prove_by_enumeration
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
-from tests.smt.mutants import PROPERTIES
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.smt.mutants import PROPERTIES
 
 ORIGIN = CertificateSubject("chang-roberts", ("n=3",), "one leader")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import product
 
-from conclave.smt.circuit import FALSE, TRUE, Circuit, cone_of, instantiate
+from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, cone_of, instantiate
 
 
 def test_constant_folding_and_hashing_add_no_gates() -> None:

@@ -5,10 +5,10 @@ from random import Random
 
 import pytest
 
-from conclave.smt.circuit import Circuit
-from conclave.smt.lemmas.clauses import CompactEncoder
-from conclave.smt.limits import Limits
-from conclave.smt.sat import sat_solver
+from conclave.engines.smt.circuit import Circuit
+from conclave.engines.smt.lemmas.clauses import CompactEncoder
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.sat import sat_solver
 from tests.random_cases import cases
 
 

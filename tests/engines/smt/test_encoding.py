@@ -9,16 +9,16 @@ import z3
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from conclave.engines.smt.encoding import Encoding, Substitution
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.variables import StateVector
 from conclave.language.properties import Scope
-from conclave.runs.interpreter import Interpreter
-from conclave.smt.encoding import Encoding, Substitution
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.variables import StateVector
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.system import CellState, TransitionSystem
+from tests.engines.smt.sample_models import SAMPLES, encoding_of, sample
+from tests.engines.smt.states import assignment, states_of
 from tests.random_cases import cases, some
-from tests.smt.sample_models import SAMPLES, encoding_of, sample
-from tests.smt.states import assignment, states_of
 
 RELAXED = settings(max_examples=cases(25), suppress_health_check=list(HealthCheck))
 

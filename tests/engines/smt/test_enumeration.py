@@ -11,25 +11,25 @@ from hypothesis import strategies as st
 
 from conclave import ANY
 from conclave.base.deadline import GaveUp
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.enumeration import FailingRun, StateEnumerator, StatePacker, Words, can_enumerate
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.verdict import Outcome
-from conclave.smt.encoding import Encoding
-from conclave.smt.enumeration import FailingRun, StateEnumerator, StatePacker, Words, can_enumerate
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.limits import Limits
-from conclave.transitions.batch import BatchEvaluator
-from conclave.transitions.evaluate_expr import successors
-from conclave.transitions.expr import Terms
-from conclave.transitions.system import CellState, Predicate, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.batch import BatchEvaluator
+from conclave.semantics.transitions.evaluate_expr import successors
+from conclave.semantics.transitions.expr import Terms
+from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
+from tests.engines.smt.breadth_first import Reached, explore, never_at, verdict
+from tests.engines.smt.mutants import PROPERTIES, Talkative
+from tests.engines.smt.sample_models import SAMPLES, sample
+from tests.engines.smt.states import states_of
 from tests.random_cases import cases, some
-from tests.smt.breadth_first import Reached, explore, never_at, verdict
-from tests.smt.mutants import PROPERTIES, Talkative
-from tests.smt.sample_models import SAMPLES, sample
-from tests.smt.states import states_of
 
 SOUND: dict[str, Model] = {
     "ring": ChangRoberts(n=3),

@@ -8,15 +8,15 @@ import z3
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from conclave.engines.smt.goal import SafetyGoal
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
-from conclave.smt.goal import SafetyGoal
-from conclave.transitions.batch import BatchEvaluator
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.transitions.batch import BatchEvaluator
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.system import CellState, TransitionSystem
+from tests.engines.smt.sample_models import SAMPLES, encoding_of, sample
+from tests.engines.smt.states import assignment, states_of
 from tests.random_cases import cases
-from tests.smt.sample_models import SAMPLES, encoding_of, sample
-from tests.smt.states import assignment, states_of
 
 NAMES = [name for name, model in SAMPLES.items() if model.invariant_names]
 RELAXED = settings(max_examples=cases(20), suppress_health_check=list(HealthCheck))

@@ -8,23 +8,23 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt import invariant_proof
+from conclave.engines.smt.certificate import first_unmet, full_invariant
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
+from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.verdict import Outcome
-from conclave.smt import invariant_proof
-from conclave.smt.certificate import first_unmet, full_invariant
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
-from conclave.smt.limits import Limits
-from conclave.transitions.batch import BatchEvaluator
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.batch import BatchEvaluator
+from tests.engines.smt.breadth_first import explore, verdict
+from tests.engines.smt.mutants import PROPERTIES, Forwarding
+from tests.engines.smt.sample_models import Elapsing, Standing, Token
+from tests.engines.smt.states import assignment
 from tests.random_cases import cases, some
-from tests.smt.breadth_first import explore, verdict
-from tests.smt.mutants import PROPERTIES, Forwarding
-from tests.smt.sample_models import Elapsing, Standing, Token
-from tests.smt.states import assignment
 
 
 def goal_of(model: Model) -> SafetyGoal:

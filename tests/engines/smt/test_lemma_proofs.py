@@ -11,24 +11,24 @@ from random import Random
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.engines.symbolic import lemma_verdicts
+from conclave.checking.adapters.symbolic import lemma_verdicts
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
-from conclave.comparing.mutants import Mutant, mutants_of
+from conclave.engines.smt.lemmas.certificate import Obligations
+from conclave.engines.smt.lemmas.claims import ProofSystem
+from conclave.engines.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors
+from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.models.lamport import Lamport
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
-from conclave.smt.lemmas.certificate import Obligations
-from conclave.smt.lemmas.claims import ProofSystem
-from conclave.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors
-from conclave.smt.limits import Limits
+from conclave.regression.comparing.mutants import Mutant, mutants_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
+from tests.engines.smt import ending_models, far_lamports
+from tests.engines.smt.ending_models import FLAWED, SOUND
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel
-from tests.smt import ending_models, far_lamports
-from tests.smt.ending_models import FLAWED, SOUND
 
 
 def proved(model: Model, properties: tuple[str, ...] = ()) -> dict[str, Verdict]:

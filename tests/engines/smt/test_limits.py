@@ -17,8 +17,8 @@ import pytest
 import z3
 
 from conclave.base.deadline import GaveUp, Interrupted, OutOfMemory, OutOfTime, interruptible
-from conclave.smt.limits import Limits
-from conclave.smt.solvers import memory_limit
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.solvers import memory_limit
 
 
 def hard(solver: object) -> None:

@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 import z3
 
-from conclave.smt.numbers import floor_divmod, unsigned_divmod
+from conclave.engines.smt.numbers import floor_divmod, unsigned_divmod
 
 
 @pytest.mark.parametrize("width", [1, 2, 3, 4])

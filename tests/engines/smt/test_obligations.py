@@ -10,17 +10,17 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave.base.deadline import GaveUp
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.certificate import first_unmet, full_invariant, instance_name, obligations
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
 from conclave.language.properties import Property, Scope
-from conclave.smt.certificate import first_unmet, full_invariant, instance_name, obligations
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.system import CellState
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.system import CellState
+from tests.engines.smt.sample_models import SAMPLES, Token
 from tests.random_cases import cases
-from tests.smt.sample_models import SAMPLES, Token
 
 SYSTEM = compile_model(Token())
 GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)

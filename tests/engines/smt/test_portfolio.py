@@ -10,20 +10,20 @@ import z3
 
 from conclave import Anything, Bool, Map, Model, Optional, Param, Range, Var, check, invariant, lemma, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.certificate import CertificateSubject, certificate, verify_inductive
+from conclave.engines.smt.certificate_check import verify
+from conclave.engines.smt.k_induction import KInduction
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.spacer import Spacer, _to_standard_ops
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.properties import Scope
-from conclave.runs.replay import replay
-from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import CertificateSubject, certificate, verify_inductive
-from conclave.smt.certificate_check import verify
-from conclave.smt.k_induction import KInduction
-from conclave.smt.limits import Limits
-from conclave.smt.spacer import Spacer, _to_standard_ops
-from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.replay import replay
+from tests.engines.smt.breadth_first import explore, verdict
+from tests.engines.smt.test_random_models import questions
 from tests.random_cases import cases
 from tests.random_models import model_of
-from tests.smt.breadth_first import explore, verdict
-from tests.smt.test_random_models import questions
 
 
 def small_systems(seeds):

@@ -8,16 +8,16 @@ from collections import Counter
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.effort import METHODS, Effort
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.properties import Scope
-from conclave.runs.replay import replay
-from conclave.runs.verdict import Outcome
-from conclave.smt.effort import METHODS, Effort
-from conclave.smt.symbolic_engines import SymbolicEngines
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
+from tests.engines.smt.breadth_first import Reached, explore, never_at, verdict
 from tests.random_cases import cases
 from tests.random_models import model_of
-from tests.smt.breadth_first import Reached, explore, never_at, verdict
 
 MOST = 400
 """States of a model, at most."""

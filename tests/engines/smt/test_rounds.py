@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 
 from conclave import Bool, Model, Range, Var, invariant, rule, when
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt import rounds
+from conclave.engines.smt.effort import BOUNDED, Effort
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.properties import Scope, invariants_of
-from conclave.runs.verdict import Outcome
-from conclave.smt import rounds
-from conclave.smt.effort import BOUNDED, Effort
-from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
 
 
 class Bomb(Model):

@@ -9,8 +9,8 @@ from itertools import product
 import pytest
 
 from conclave.base.deadline import GaveUp
-from conclave.smt.limits import ConflictLimitReached, Limits
-from conclave.smt.sat import CadicalSolver, SatSolver, Z3Solver
+from conclave.engines.smt.limits import ConflictLimitReached, Limits
+from conclave.engines.smt.sat import CadicalSolver, SatSolver, Z3Solver
 
 SOLVERS = [Z3Solver, *([CadicalSolver] if find_spec("pysat") else [])]
 
@@ -52,7 +52,7 @@ def pigeons(solver: SatSolver, holes: int) -> None:
 
 @pytest.mark.parametrize("kind", SOLVERS)
 def test_limits(kind: type[SatSolver], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.smt.sat.CONFLICTS_PER_CALL", 100)
+    monkeypatch.setattr("conclave.engines.smt.sat.CONFLICTS_PER_CALL", 100)
     solver = kind(Limits())  # type: ignore[call-arg]
     pigeons(solver, 9)
     solver.max_conflicts = 200

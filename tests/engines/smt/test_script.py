@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from conclave.smt.script import Obligation, ProofScript, echoed
-from conclave.smt.smtlib import NotSmtLib, commands
+from conclave.engines.smt.script import Obligation, ProofScript, echoed
+from conclave.engines.smt.smtlib import NotSmtLib, commands
 from tests.random_cases import cases
 
 PREAMBLE = ["(set-logic QF_BV)", "(declare-const |assert ;)| Bool)", "(define-fun p () Bool\ntrue)"]

@@ -7,7 +7,7 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name, sort_of, symbol
+from conclave.engines.smt.smtlib import NotSmtLib, commands, defined_name, sort_of, symbol
 from tests.random_cases import cases
 
 words = st.from_regex(r"[a-z=+*][a-z0-9.\-]{0,4}", fullmatch=True)

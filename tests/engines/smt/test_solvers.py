@@ -16,16 +16,16 @@ import z3
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
 from conclave.base.worker import FreshWorker
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.sat import CadicalSolver, Z3Solver
+from conclave.engines.smt.script import ProofScript, Undecided
+from conclave.engines.smt.solvers import check, new_context
+from conclave.engines.smt.spacer import Spacer
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
-from conclave.smt.limits import Limits
-from conclave.smt.sat import CadicalSolver, Z3Solver
-from conclave.smt.script import ProofScript, Undecided
-from conclave.smt.solvers import check, new_context
-from conclave.smt.spacer import Spacer
-from conclave.smt.symbolic_engines import SymbolicEngines
-from tests.smt.mutants import PROPERTIES
+from conclave.semantics.compiler.compile import compile_model
+from tests.engines.smt.mutants import PROPERTIES
 
 
 def pigeons(holes):
@@ -100,7 +100,7 @@ def test_every_solver_heeds_ctrl_c(question):
 
 def test_cadical_answers_after_its_process_was_killed(monkeypatch):
     pytest.importorskip("pysat")
-    monkeypatch.setattr("conclave.smt.sat.QUICK_CLAUSES", 0)
+    monkeypatch.setattr("conclave.engines.smt.sat.QUICK_CLAUSES", 0)
     solver, switch = CadicalSolver(Limits(0.3)), 1000
     for clause in pigeons(20):
         solver.add([*clause, switch])

@@ -7,15 +7,15 @@ import z3
 
 from conclave.base.deadline import Interrupted
 from conclave.base.errors import UsageError
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.bmc import BoundedSearch
+from conclave.engines.smt.effort import METHODS, Effort
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.properties import Scope
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.verdict import Outcome
-from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import METHODS, Effort
-from conclave.smt.symbolic_engines import SymbolicEngines
-from tests.smt.mutants import PROPERTIES, Forwarding
-from tests.smt.sample_models import Token
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.smt.mutants import PROPERTIES, Forwarding
+from tests.engines.smt.sample_models import Token
 
 TOKEN = SymbolicEngines(compile_model(Token()))
 LONG = compile_model(ChangRoberts(n=3, crashes=1), [PROPERTIES["one leader"]])

@@ -15,18 +15,18 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave.base.errors import UsageError
-from conclave.compiler.compile import compile_model
+from conclave.engines.smt.certificate import CertificateSubject, certificate, parse_subject
+from conclave.engines.smt.certificate_check import verify
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.invariant_proof import prove_by_enumeration
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.smtlib import NotSmtLib, commands, defined_name
 from conclave.language.properties import Scope
-from conclave.smt.certificate import CertificateSubject, certificate, parse_subject
-from conclave.smt.certificate_check import verify
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.invariant_proof import prove_by_enumeration
-from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name
-from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from tests.engines.smt.sample_models import Token
 from tests.random_cases import cases
-from tests.smt.sample_models import Token
 
 SYSTEM = compile_model(Token())
 GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
@@ -40,7 +40,7 @@ RELAXED = settings(max_examples=cases(120), suppress_health_check=list(HealthChe
 @pytest.fixture(autouse=True)
 def one_solver(monkeypatch: pytest.MonkeyPatch) -> None:
     """What Z3 accepts must be right without a second word."""
-    monkeypatch.setattr("conclave.smt.script.find_spec", lambda _: None)
+    monkeypatch.setattr("conclave.engines.smt.script.find_spec", lambda _: None)
 
 
 def stands(text: str) -> bool:

@@ -8,14 +8,14 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.smt.numbers import Number, rebase
-from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.translate import Translator
-from conclave.smt.variables import literal
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Sort
-from tests.native.expressions import random_case, undefined
+from conclave.engines.smt.numbers import Number, rebase
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.engines.smt.translate import Translator
+from conclave.engines.smt.variables import literal
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Sort
 from tests.random_cases import cases
+from tests.semantics.native.expressions import random_case, undefined
 
 
 def plain(value: Any) -> Any:

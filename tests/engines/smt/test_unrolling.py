@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import z3
 
-from conclave.smt.unrolling import exactly_one
+from conclave.engines.smt.unrolling import exactly_one
 
 
 @pytest.mark.parametrize("count", range(1, 10))

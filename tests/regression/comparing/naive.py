@@ -7,7 +7,7 @@ from collections.abc import Hashable, Iterable, Sequence
 from conclave.language.election import Election
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.breadth_first import TooMany
 
 Place = tuple[State, frozenset[State]]

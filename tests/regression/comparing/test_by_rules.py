@@ -10,15 +10,15 @@ import pytest
 
 from conclave import ANY, Model
 from conclave.base.errors import ModelMistake
-from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
-from conclave.comparing.by_rules import RuleComparison
-from conclave.comparing.difference import DEFAULT_OBSERVED, behavior_difference
-from conclave.comparing.mutants import mutants_of
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.request import Request
-from tests.comparing import variants
-from tests.comparing.small_models import Relay, Terms
+from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
+from conclave.regression.comparing.by_rules import RuleComparison
+from conclave.regression.comparing.difference import DEFAULT_OBSERVED, behavior_difference
+from conclave.regression.comparing.mutants import mutants_of
+from conclave.semantics.requests.request import Request
 from tests.random_cases import large, middle
+from tests.regression.comparing import variants
+from tests.regression.comparing.small_models import Relay, Terms
 
 
 def comparison(old: Model, new: Model) -> RuleComparison:
@@ -35,7 +35,7 @@ def comparison(old: Model, new: Model) -> RuleComparison:
     ],
 )
 def test_all_mutants(model: type[Model], given: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.comparing.aimed_runs._MAX_RUNS", 2000)
+    monkeypatch.setattr("conclave.regression.comparing.aimed_runs._MAX_RUNS", 2000)
     answers: Counter[str] = Counter()
     for mutant in mutants_of(model):
         old = model(**given)

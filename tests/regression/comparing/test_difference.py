@@ -8,13 +8,11 @@ import pytest
 
 from conclave import Formula, Model, Range, Var, atom, eventually, invariant, rule, step, temporal, when
 from conclave.base.errors import ModelFault, UsageError
-from conclave.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
 from conclave.language.election import Election
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.request import Request
+from conclave.regression.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
+from conclave.semantics.requests.request import Request
 from tests.breadth_first import TooMany
-from tests.comparing.naive import Version, steps_until_apart
-from tests.comparing.refactored import Refactored
 from tests.models import mutants_bully as bully
 from tests.models import mutants_chang_roberts as chang_roberts
 from tests.models import mutants_garcia_molina as garcia_molina
@@ -24,6 +22,8 @@ from tests.models import mutants_randomized as randomized
 from tests.models import mutants_ring as ring
 from tests.random_cases import some
 from tests.random_models import model_of
+from tests.regression.comparing.naive import Version, steps_until_apart
+from tests.regression.comparing.refactored import Refactored
 
 
 def compared(old: Model, new: Model, *seen: str) -> BehaviorDifference:

@@ -10,8 +10,8 @@ import pytest
 from conclave import Model, Var, rule
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
-from conclave.comparing.mutants import mutants_of, mutations_in
 from conclave.models.bully import Bully
+from conclave.regression.comparing.mutants import mutants_of, mutations_in
 
 SOURCE = '''"""Ä model."""
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.comparing.mutants import Mutant, mutants_of
-from conclave.comparing.mutation_testing import MutantStatus, baseline_from_original, fingerprint, run_mutant
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.request import Request
+from conclave.regression.comparing.mutants import Mutant, mutants_of
+from conclave.regression.comparing.mutation_testing import MutantStatus, baseline_from_original, fingerprint, run_mutant
+from conclave.semantics.requests.request import Request
 from tests.models.mutants_chang_roberts import SmallestWins, TellsOneOnly
 
 

@@ -8,10 +8,10 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.comparing.difference import behavior_difference
-from conclave.runs.request import Request
-from tests.comparing.test_by_rules import comparison
+from conclave.regression.comparing.difference import behavior_difference
+from conclave.semantics.requests.request import Request
 from tests.random_cases import cases
+from tests.regression.comparing.test_by_rules import comparison
 
 pytestmark = [pytest.mark.middle, pytest.mark.filterwarnings("ignore:the model has only one state")]
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
-from conclave.comparing import versions
+from conclave.regression.comparing import versions
 
 SOURCE = """\
 from conclave import *

@@ -19,8 +19,8 @@ from conclave import check, check_faults
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.runs.verdict import Outcome
-from conclave.tolerance.faults import faults_of, pairs_of
+from conclave.regression.faults.faults import faults_of, pairs_of
+from conclave.semantics.results.verdict import Outcome
 
 HEADER = "from conclave import *\n\n\nclass Tank(Model):\n    level = Var(Range(20))\n"
 WAYS = (

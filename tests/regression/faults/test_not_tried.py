@@ -19,10 +19,10 @@ from conclave.command.main import main
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import Model
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.verdict import Outcome
-from conclave.tolerance.faults import faults_of, switched_off
-from conclave.tolerance.job import _provisional
+from conclave.regression.faults.faults import faults_of, switched_off
+from conclave.regression.faults.job import _provisional
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases, some
 
 BUDGETS = {"pauses": "pauses_left", "hangs": "hangs_left", "drift": "drift_left"}

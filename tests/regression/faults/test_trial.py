@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from conclave.runs.engine_names import SIMULATE
-from conclave.runs.verdict import Outcome
-from conclave.tolerance.faults import NO_FAULT
-from conclave.tolerance.job import Report
-from conclave.tolerance.rows import FaultRow, Violation
-from conclave.tolerance.trial import SWEEP_SHARE, Job, Trial
+from conclave.regression.faults.faults import NO_FAULT
+from conclave.regression.faults.job import Report
+from conclave.regression.faults.rows import FaultRow, Violation
+from conclave.regression.faults.trial import SWEEP_SHARE, Job, Trial
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.verdict import Outcome
 
 
 @pytest.mark.parametrize(("outcome", "comes_first"), [(Outcome.VIOLATED, True), (Outcome.MODEL_ERROR, False)])

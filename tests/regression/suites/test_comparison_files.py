@@ -7,14 +7,14 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.suites.comparison_files import (
+from conclave.regression.suites.comparison_files import (
     ComparisonResult,
     comparison_files,
     evaluate_comparisons,
     read_comparisons,
 )
-from conclave.suites.suite import read_suite
-from tests.suites.test_suite import check, write
+from conclave.regression.suites.suite import read_suite
+from tests.regression.suites.test_suite import check, write
 
 SUITE = """
 model = "chang-roberts"

@@ -12,17 +12,17 @@ import pytest
 from conclave.checking import cross_check as module
 from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.run_engine import run_engine
+from conclave.engines.smt.effort import METHODS
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
-from conclave.runs.contradictions import contradictions
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.smt.effort import METHODS
-from conclave.suites.compare import add_cross_checks, compare
-from conclave.suites.suite import Configuration, find_suite, read_suite
+from conclave.regression.suites.compare import add_cross_checks, compare
+from conclave.regression.suites.suite import Configuration, find_suite, read_suite
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.replay import replay
 from tests.examples.coin import Counter, Greedy
 from tests.models import mutants_bully, mutants_chang_roberts, mutants_lamport, mutants_randomized, mutants_ring
 from tests.random_cases import some

@@ -11,11 +11,11 @@ import pytest
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.main import main
-from conclave.runs.verdict import Outcome
-from conclave.suites import deciding
-from conclave.tolerance.job import Question
-from conclave.tolerance.rows import FaultRow, FaultTable
-from conclave.tolerance.suite_text import suite_text
+from conclave.regression.faults.job import Question
+from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.regression.faults.suite_text import suite_text
+from conclave.regression.suites import deciding
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, middle
 
 MODEL = """

@@ -24,11 +24,11 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition,
 from conclave.checking.loading import dependencies
 from conclave.checking.loading.find_model import unload_edited
 from conclave.command.main import main
-from conclave.native.kernels.load_kernels import kernel_cache_path, load_kernels
-from conclave.suites import result_cache
+from conclave.regression.suites import result_cache
+from conclave.semantics.native.kernels.load_kernels import kernel_cache_path, load_kernels
 from tests import random_cases
 from tests.random_cases import large, middle
-from tests.suites.seats import BOUNDS, GUARDS, Seat
+from tests.regression.suites.seats import BOUNDS, GUARDS, Seat
 
 CHANGES = st.one_of(
     st.fixed_dictionaries({field: st.sampled_from(values)})

@@ -15,17 +15,17 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.checking.engines.every_n import small_instances
+from conclave.checking.adapters.every_n import small_instances
 from conclave.checking.loading.find_model import find_model, unload_edited
-from conclave.frontend.source import Origin
-from conclave.suites.bound_definitions import BoundFinder
-from conclave.suites.check_suites import SuiteOptions, check_one
-from conclave.suites.history import History, history_of
-from conclave.suites.record import record
-from conclave.suites.suite import is_suite, read_suite
+from conclave.regression.suites.bound_definitions import BoundFinder
+from conclave.regression.suites.check_suites import SuiteOptions, check_one
+from conclave.regression.suites.history import History, history_of
+from conclave.regression.suites.record import record
+from conclave.regression.suites.suite import is_suite, read_suite
+from conclave.semantics.frontend.source import Origin
 from tests.random_cases import middle
-from tests.suites.seats import BOUNDS, Seat
-from tests.suites.test_false_passes import conclave
+from tests.regression.suites.seats import BOUNDS, Seat
+from tests.regression.suites.test_false_passes import conclave
 
 MODEL = Path("seat.py")
 SUITE = Path("seat.toml")

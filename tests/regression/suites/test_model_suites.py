@@ -7,7 +7,7 @@ from pathlib import Path
 from conclave.checking.loading.find_model import find_model
 from conclave.models import bully
 from conclave.models.bully import Bully
-from conclave.suites.model_suites import smallest_first, suites_for
+from conclave.regression.suites.model_suites import smallest_first, suites_for
 
 MODEL = """
 from conclave import Model, Var, rule

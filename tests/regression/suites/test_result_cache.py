@@ -14,12 +14,12 @@ from typing import Any
 import pytest
 
 from conclave.checking.loading import dependencies
-from conclave.native.kernels.load_kernels import kernel_cache_path, load_kernels
-from conclave.suites import result_cache as earlier
-from conclave.suites.check_suites import SuiteOptions
-from conclave.suites.result import SuiteResult
-from conclave.suites.result_cache import check_changed
-from conclave.suites.suite import read_suite
+from conclave.regression.suites import result_cache as earlier
+from conclave.regression.suites.check_suites import SuiteOptions
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.result_cache import check_changed
+from conclave.regression.suites.suite import read_suite
+from conclave.semantics.native.kernels.load_kernels import kernel_cache_path, load_kernels
 
 PLAN = SuiteOptions(memory=256 << 20)
 

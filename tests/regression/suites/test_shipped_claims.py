@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.loading.find_model import find_model
-from conclave.runs.election_properties import almost_sure_claims
-from conclave.runs.verdict import Outcome
-from conclave.suites.check_suites import SuiteOptions, check_one
-from conclave.suites.suite import Configuration, read_suite, suite_files
+from conclave.regression.suites.check_suites import SuiteOptions, check_one
+from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.results.election_properties import almost_sure_claims
+from conclave.semantics.results.verdict import Outcome
 
-MANUAL = Path(__file__).parents[2] / "docs" / "proofs.md"
+MANUAL = Path(__file__).parents[3] / "docs" / "proofs.md"
 README = MANUAL.parents[1] / "README.md"
 CLASSICS = ("bully", "lamport", "ring", "chang-roberts", "randomized")
 TOLERANT = ("ring-tolerant", "chang-roberts-tolerant", "randomized-tolerant")

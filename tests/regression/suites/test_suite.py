@@ -12,15 +12,15 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.runs.verdict import Outcome
-from conclave.suites import check_suites as module
-from conclave.suites.check_suites import SuiteOptions, check_all, check_one
-from conclave.suites.record import describe_changes, record, unexplained
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import Configuration, find_suite, read_suite, suite_files
+from conclave.regression.suites import check_suites as module
+from conclave.regression.suites.check_suites import SuiteOptions, check_all, check_one
+from conclave.regression.suites.record import describe_changes, record, unexplained
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import Configuration, find_suite, read_suite, suite_files
+from conclave.semantics.results.verdict import Outcome
 
 PLAN = SuiteOptions(memory=256 << 20)
-COIN = Path(__file__).parents[1] / "examples" / "coin.py"
+COIN = Path(__file__).parents[2] / "examples" / "coin.py"
 
 
 def write(folder: Path, text: str) -> Path:

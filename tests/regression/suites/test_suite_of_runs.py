@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.suites.record import describe_changes, record
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import read_suite
-from tests.suites.test_suite import check, write
+from conclave.regression.suites.record import describe_changes, record
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import read_suite
+from tests.regression.suites.test_suite import check, write
 
-RUNS = Path(__file__).parents[1] / "examples" / "runs.py"
+RUNS = Path(__file__).parents[2] / "examples" / "runs.py"
 
 COUNTED = """
 model = "chang-roberts"

@@ -7,12 +7,12 @@ from itertools import islice
 from typing import Any
 
 from conclave.base.errors import ModelFault
-from conclave.compiler.compile import compile_model
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
-from conclave.runs.interpreter import Interpreter
-from conclave.transitions.evaluate_expr import StepEvaluator, evaluate
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator, evaluate
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 from tests.horizon import UpToHorizon
 
 FAULT = "a fault of the model"

@@ -7,8 +7,8 @@ import random
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.frontend.beside_python import compare
 from tests.random_cases import cases
+from tests.semantics.frontend.beside_python import compare
 
 DEFINITIONS = """
 from collections import deque

@@ -24,13 +24,13 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake, Position
-from conclave.compiler.compile import compile_model
 from conclave.language.properties import Property, Scope
-from conclave.native.compiled import TooManyLabels, compile_native
-from conclave.transitions.evaluate_expr import StepEvaluator, evaluate, successors
-from conclave.transitions.expr import Sort
-from conclave.transitions.system import TransitionSystem
-from tests.compiler.comparing import predicate_values
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.compiled import TooManyLabels, compile_native
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator, evaluate, successors
+from conclave.semantics.transitions.expr import Sort
+from conclave.semantics.transitions.system import TransitionSystem
+from tests.semantics.compiler.comparing import predicate_values
 
 pytestmark = pytest.mark.quick
 

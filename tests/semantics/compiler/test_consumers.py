@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.frontend.beside_python import compare
 from tests.generation.iterators import CONSUMERS, END, START, program
 from tests.random_cases import cases
+from tests.semantics.frontend.beside_python import compare
 
 
 @pytest.mark.middle

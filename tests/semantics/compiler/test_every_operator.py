@@ -1,4 +1,4 @@
-"""Every back end computes every ``Op`` as ``transitions/evaluate_expr.py`` does: a new operator needs a sample here."""
+"""Every back end computes every ``Op`` as ``evaluate_expr.py`` does: a new operator needs a sample here."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ import pytest
 import z3
 
 import conclave
+from conclave.command.reports.standalone.javascript import JavaScriptPrinter, as_script, cell_encodings
+from conclave.engines.search.symmetry.normal_terms import NormalTerms
+from conclave.engines.smt import numbers, queue_slots
+from conclave.engines.smt.translate import Translator
 from conclave.language.data.types import FifoLeaf, ScalarLeaf
 from conclave.language.tables import Table
-from conclave.native.compiled import compile_native
-from conclave.reports.standalone.javascript import JavaScriptPrinter, as_script, cell_encodings
-from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.smt import numbers, queue_slots
-from conclave.smt.translate import Translator
-from conclave.transitions.batch import BatchEvaluator
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Op, Sort, Terms, postorder
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import Cell, Instance
-from tests.native.calling import native_words
-from tests.native.expressions import bare_system, undefined
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.transitions.batch import BatchEvaluator
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Op, Sort, Terms, postorder
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import Cell, Instance
+from tests.semantics.native.calling import native_words
+from tests.semantics.native.expressions import bare_system, undefined
 
 BITS, CAPACITY = 2, 3
 LEAVES = [ScalarLeaf(0, 1), ScalarLeaf(0, 1), ScalarLeaf(-4, 4), ScalarLeaf(-3, 5), ScalarLeaf(0, 3), ScalarLeaf(0, 7)]
@@ -136,9 +136,9 @@ def batch(roots):
 
 def bdd(roots):
     manager = pytest.importorskip("oxidd.bcdd").BCDDManager(1 << 12, 1 << 12, 1)
-    from conclave.bdd.bit_vectors import Arithmetic, BitVector
-    from conclave.bdd.queues import QueueFlattener
-    from conclave.bdd.variables import Role, VariableTable
+    from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
+    from conclave.engines.bdd.queues import QueueFlattener
+    from conclave.engines.bdd.variables import Role, VariableTable
 
     terms, true = Terms(), manager.true()
     variables, arithmetic = VariableTable(SYSTEM, terms), Arithmetic(true)

@@ -10,15 +10,15 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from conclave.compiler import compile as compiler
-from conclave.compiler import pruning
-from conclave.compiler.compile import compile_model
+from conclave.engines.search import exploration
 from conclave.models.bully import Bully
-from conclave.runs.request import Request
-from conclave.search import exploration
-from tests.compiler.comparing import system_differs
+from conclave.semantics.compiler import compile as compiler
+from conclave.semantics.compiler import pruning
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
 from tests.horizon import UpToHorizon
 from tests.random_cases import cases
+from tests.semantics.compiler.comparing import system_differs
 
 HEADER = """
 from dataclasses import dataclass

@@ -7,10 +7,10 @@ import pytest
 
 from conclave import Anything, Election, Map, Set, check, initial, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.compiler import initial_candidates
-from conclave.compiler.compile import compile_model
 from conclave.language.classes import model_state
-from conclave.native.compiled import compile_native
+from conclave.semantics.compiler import initial_candidates
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.compiled import compile_native
 from tests.random_cases import cases
 from tests.random_models import RandomModel
 

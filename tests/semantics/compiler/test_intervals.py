@@ -6,10 +6,10 @@ from random import Random
 import numpy as np
 import pytest
 
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Op, Sort, cells_in
-from conclave.transitions.intervals import Boxes, Interval
-from tests.compiler.test_every_operator import LEAVES, SAMPLES
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Op, Sort, cells_in
+from conclave.semantics.transitions.intervals import Boxes, Interval
+from tests.semantics.compiler.test_every_operator import LEAVES, SAMPLES
 
 BOXES = 30
 

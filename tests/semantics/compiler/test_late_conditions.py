@@ -7,8 +7,8 @@ import pytest
 from conclave import Counter, Fifo, Map, Model, Range, Var, invariant, rule, when, within
 from conclave.errors import ModelMistake
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from tests.compiler.comparing import difference
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.semantics.compiler.comparing import difference
 
 
 def at_most(x: int, most: int) -> int:

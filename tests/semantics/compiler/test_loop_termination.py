@@ -2,9 +2,9 @@
 
 import pytest
 
-from conclave.compiler import execute
-from conclave.compiler.compile import compile_model
-from tests.frontend.beside_python import compare, load
+from conclave.semantics.compiler import execute
+from conclave.semantics.compiler.compile import compile_model
+from tests.semantics.frontend.beside_python import compare, load
 
 EMPTYING = [
     "while self.s:\n    k = min(self.s)\n    self.s.remove(k)\n    self.out = 2 * self.out + k",

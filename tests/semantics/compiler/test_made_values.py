@@ -8,10 +8,10 @@ import pytest
 
 from conclave import Bool, Fifo, Map, Model, Optional, Param, Range, Record, Set, Var, invariant, rule, when
 from conclave.language.properties import invariants_of
-from tests.compiler.comparing import difference
 from tests.language.snippets import expect
 from tests.language.snippets import rule as in_rule
 from tests.random_cases import cases
+from tests.semantics.compiler.comparing import difference
 
 
 class Color(Enum):

@@ -8,9 +8,9 @@ import pytest
 
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
 from conclave.checking.loading.find_model import find_model, shipped_models
-from conclave.compiler.compile import compile_model
 from conclave.language.data.counters import normal_form
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 QUICK = ("paxos", "raft", "raft-log", "lease", "bully")
 CACHES = ("__loaded__", "_resolved", "__conclave_warnings__")

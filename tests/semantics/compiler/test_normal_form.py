@@ -33,16 +33,16 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
 from conclave.language.model import Model
 from conclave.language.properties import invariants_of
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import replay
-from tests.compiler.comparing import difference
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.replay import replay
 from tests.generation.counters import with_counters
 from tests.random_cases import cases
 from tests.random_models import model_of
+from tests.semantics.compiler.comparing import difference
 from tests.test_random_models import compare
 
 

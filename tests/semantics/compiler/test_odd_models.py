@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Crashes, Map, Model, Range, Var, invariant, rule, when
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
 
 
 class Base(Model):

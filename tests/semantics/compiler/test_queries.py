@@ -7,8 +7,6 @@ from typing import Any
 import pytest
 
 from conclave import ANY
-from conclave.compiler import iteration
-from conclave.compiler.compile import compile_model
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.garcia_molina import GarciaMolina
@@ -16,9 +14,11 @@ from conclave.models.lamport import Lamport
 from conclave.models.raft import Raft
 from conclave.models.ring import Ring
 from conclave.models.zookeeper import Zookeeper
-from conclave.runs.property_selection import select_properties
-from conclave.transitions.expr import Expr, Op, postorder
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler import iteration
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.transitions.expr import Expr, Op, postorder
+from conclave.semantics.transitions.system import TransitionSystem
 from tests.random_cases import cases, large
 from tests.random_models import model_of
 

@@ -38,9 +38,9 @@ from conclave import (
 )
 from conclave.language.model import State
 from conclave.language.properties import invariants_of
-from conclave.runs.interpreter import Interpreter
-from tests.compiler.comparing import difference
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.random_cases import cases
+from tests.semantics.compiler.comparing import difference
 
 
 class Color(Enum):

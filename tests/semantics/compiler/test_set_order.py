@@ -5,9 +5,9 @@ from random import Random
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.compiler.comparing import difference
 from tests.random_cases import cases
 from tests.random_models import RandomModel
+from tests.semantics.compiler.comparing import difference
 
 USES = [
     "self.x = next(iter(S)) % 7",

@@ -11,13 +11,13 @@ import pytest
 from conclave import Model, Range, Var, check
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
-from conclave.compiler import size_limits as module
-from conclave.compiler.compile import compile_model
-from conclave.compiler.meter import Meter
-from conclave.compiler.size_limits import compile_limits
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.raft import Raft
+from conclave.semantics.compiler import size_limits as module
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.size_limits import compile_limits
 from tests.random_cases import large
 
 WIDE = """

@@ -8,11 +8,11 @@ import pytest
 
 from conclave import Model, Range, Var, rule, step_property, when
 from conclave.base.errors import ModelMistake
-from conclave.runs.step_properties import step_properties_of
-from tests.compiler.comparing import difference
-from tests.frontend.beside_python import compare
+from conclave.semantics.traces.step_properties import step_properties_of
 from tests.generation.classes import IMPORTS, program
 from tests.random_cases import cases
+from tests.semantics.compiler.comparing import difference
+from tests.semantics.frontend.beside_python import compare
 
 DEFINITIONS = f"""{IMPORTS}
 WEIGHT = defaultdict(lambda: 1, {{0: 2}})

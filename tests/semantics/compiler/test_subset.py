@@ -9,8 +9,8 @@ import pytest
 import conclave
 from conclave import Election, Map, Optional
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
 from conclave.language.properties import properties_in
+from conclave.semantics.compiler.compile import compile_model
 from conclave.specs import election
 from tests.language.snippets import body, expect, load, rule
 

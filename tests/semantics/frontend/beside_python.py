@@ -13,11 +13,11 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.base.errors import Disabled
-from conclave.compiler.compile import compile_model
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.transitions.evaluate_expr import StepEvaluator
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator
 
 HEADER = """\
 import copy

@@ -13,10 +13,10 @@ import pytest
 
 from conclave import Coordination, Election, check
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.runs.trace_text import budget_names
-from tests.frontend.beside_python import load
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.traces.trace_text import budget_names
 from tests.random_cases import some
+from tests.semantics.frontend.beside_python import load
 
 HEADER = """\
 import copy

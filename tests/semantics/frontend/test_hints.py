@@ -7,11 +7,11 @@ from __future__ import annotations
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.frontend.lowering import REFUSED
 from conclave.language.diagnostics.warnings import warnings_of
-from tests.frontend.beside_python import compare, load
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.frontend.lowering import REFUSED
 from tests.random_cases import some
+from tests.semantics.frontend.beside_python import compare, load
 
 MADE = "{j for j in self.Node if self.a[j]}"
 

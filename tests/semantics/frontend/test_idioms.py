@@ -7,8 +7,8 @@ import logging
 import pytest
 
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from tests.frontend.beside_python import compare, load
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.semantics.frontend.beside_python import compare, load
 
 VALUES = """
 len([j for j in self.Node if self.a[j] > 0])

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.binding import bind, default_of
-from conclave.frontend.lowering import lower
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.binding import bind, default_of
+from conclave.semantics.frontend.lowering import lower
 
 pytestmark = pytest.mark.quick
 

@@ -10,8 +10,8 @@ from itertools import product
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.frontend.beside_python import compare, faults
 from tests.random_cases import cases
+from tests.semantics.frontend.beside_python import compare, faults
 
 pytestmark = pytest.mark.filterwarnings("ignore::SyntaxWarning")
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from conclave.base.errors import ModelMistake
-from tests.frontend.beside_python import compare
-from tests.frontend.programs import program
 from tests.random_cases import cases
+from tests.semantics.frontend.beside_python import compare
+from tests.semantics.frontend.programs import program
 
 
 def test_random_programs_do_what_they_do_in_python() -> None:

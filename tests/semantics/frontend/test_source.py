@@ -15,8 +15,8 @@ import pytest
 
 from conclave import Model, Range, Var, rule
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.frontend.source import body_of, is_foreign, source_of
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.frontend.source import body_of, is_foreign, source_of
 
 pytestmark = pytest.mark.quick
 

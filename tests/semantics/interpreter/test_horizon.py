@@ -22,9 +22,9 @@ from conclave import (
 from conclave import within as bound
 from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from tests.compiler.comparing import difference
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+from tests.semantics.compiler.comparing import difference
 
 
 class Outbidding(Election):

@@ -30,7 +30,7 @@ from conclave import (
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, Message, StepOutcome, as_model_error
+from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome, as_model_error
 
 pytestmark = pytest.mark.quick
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from conclave import Bool, Election, Map, Model, Network, Party, Range, Timer, Var, check, rule, when
-from conclave.runs.trace_text import initial_lines
-from tests.reports.examples import Hasty, run
+from conclave.semantics.traces.trace_text import initial_lines
+from tests.command.reports.examples import Hasty, run
 
 
 class Hidden(Model):

@@ -7,8 +7,8 @@ from enum import Enum, IntEnum
 import pytest
 
 from conclave import Bool, Map, Model, Network, Range, fault, receive, rule
-from conclave.runs.parties import parties
-from conclave.runs.trace_text import node_name, short_node_name
+from conclave.semantics.interpreter.parties import parties
+from conclave.semantics.traces.trace_text import node_name, short_node_name
 
 
 class Side(Enum):

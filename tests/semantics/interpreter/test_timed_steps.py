@@ -5,8 +5,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED, check
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.verdict import Outcome
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome
 from tests import breadth_first
 from tests.generation.timeouts import rings
 from tests.language.snippets import load_class

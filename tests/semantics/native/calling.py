@@ -7,8 +7,8 @@ import ctypes
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.native.compiled import NativeSystem
-from conclave.transitions.system import CellState
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.transitions.system import CellState
 
 Words = NDArray[np.uint64]
 _STEP = ctypes.CFUNCTYPE(

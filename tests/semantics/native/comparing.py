@@ -8,10 +8,10 @@ from itertools import islice
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.properties import Property
-from conclave.native.compiled import compile_native
-from conclave.runs.interpreter import Interpreter
-from conclave.transitions.system import TransitionSystem
-from tests.native.calling import native_mask, native_steps
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.transitions.system import TransitionSystem
+from tests.semantics.native.calling import native_mask, native_steps
 
 STATES = 40
 """How many states of each model are looked at."""

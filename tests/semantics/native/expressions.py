@@ -12,9 +12,9 @@ from random import Random
 from typing import Any, cast
 
 from conclave.language.data.types import FifoLeaf, ScalarLeaf
-from conclave.transitions.evaluate_expr import evaluate, value_of
-from conclave.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder
-from conclave.transitions.system import Cell, Instance, Predicate, TransitionSystem
+from conclave.semantics.transitions.evaluate_expr import evaluate, value_of
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder
+from conclave.semantics.transitions.system import Cell, Instance, Predicate, TransitionSystem
 
 SHAPES = [(0, 3), (1, 0), (1, 4), (1, 63), (2, 5), (3, 20), (3, 21), (4, 15), (4, 16), (5, 30), (7, 9), (13, 7)]
 SHAPES += [(21, 3), (21, 4), (31, 2), (32, 2), (33, 2), (62, 1), (62, 3), (1, 64), (1, 100)]

@@ -11,29 +11,29 @@ import pytest
 
 from conclave.base.errors import ModelFault
 from conclave.base.worker import wait_for_message
-from conclave.compiler.compile import compile_model
+from conclave.engines.liveness.run_graph import RunGraph, weigh_transitions
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.state_graph import evaluate as evaluate_states
+from conclave.engines.search.search import SearchStatus
 from conclave.language.model import Model
 from conclave.language.network import ANY
-from conclave.liveness.run_graph import RunGraph, weigh_transitions
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.lamport import Lamport
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.property_selection import state_properties
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.state_graph import evaluate as evaluate_states
-from conclave.search.search import SearchStatus
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 from tests.examples.coin import Greedy
 from tests.examples.runs import Overtaking, Resend
-from tests.native.calling import labels_and_words, mask_of_words, native_mask, native_steps, native_words
-from tests.native.sample_models import Choices, Dice, Faulty, Parcels
 from tests.random_cases import cases, some
+from tests.semantics.native.calling import labels_and_words, mask_of_words, native_mask, native_steps, native_words
+from tests.semantics.native.sample_models import Choices, Dice, Faulty, Parcels
 
 MODELS: list[tuple[type[Model], dict[str, Any]]] = [
     (Parcels, {}),

@@ -11,19 +11,19 @@ import numpy as np
 import pytest
 
 from conclave import Bool, Model, Var, rule, when
-from conclave.compiler.branches import Branch, BranchFinder, DecisionTree
-from conclave.compiler.compile import compile_model
-from conclave.native import effects, step
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.search.memory import memory_search
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import footprints_of
-from conclave.search.search import SearchStatus
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.system import CellState, Instance, TransitionSystem
+from conclave.engines.search.memory import memory_search
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import footprints_of
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.compiler.branches import Branch, BranchFinder, DecisionTree
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native import effects, step
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
 from tests.horizon import UpToHorizon
-from tests.native.calling import native_steps
 from tests.random_cases import cases
+from tests.semantics.native.calling import native_steps
 
 HEAD = """
 from conclave import *

@@ -5,12 +5,12 @@ from __future__ import annotations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Op, postorder
-from tests.native.calling import native_mask, native_words, unpacked
-from tests.native.expressions import Case, random_case, undefined
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Op, postorder
 from tests.random_cases import cases
+from tests.semantics.native.calling import native_mask, native_words, unpacked
+from tests.semantics.native.expressions import Case, random_case, undefined
 
 
 @settings(max_examples=cases(150))

@@ -25,12 +25,12 @@ from conclave import (
     rule,
 )
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.native.compiled import compile_native
-from conclave.native.initial_states import permutation_table
-from tests.native.sample_models import Choices, Color, Faulty
-from tests.smt.sample_models import Handing
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.native.initial_states import permutation_table
+from tests.engines.smt.sample_models import Handing
+from tests.semantics.native.sample_models import Choices, Color, Faulty
 
 pytestmark = pytest.mark.quick
 

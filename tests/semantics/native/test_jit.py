@@ -9,14 +9,14 @@ from llvmlite import binding
 
 from conclave import Model
 from conclave.base.deadline import Deadline, GaveUp, interruptible
-from conclave.compiler.compile import compile_model
-from conclave.native.assembly import ModuleBuilder
-from conclave.native.jit import JitModule
-from conclave.native.layout import StateLayout
-from conclave.native.predicates import add_check
-from conclave.native.step import add_step
-from tests.native.kernels.another_processor import ARM_ELF, another_processor
-from tests.native.sample_models import Choices, Dice, Faulty, Parcels
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.assembly import ModuleBuilder
+from conclave.semantics.native.jit import JitModule
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.predicates import add_check
+from conclave.semantics.native.step import add_step
+from tests.semantics.native.kernels.another_processor import ARM_ELF, another_processor
+from tests.semantics.native.sample_models import Choices, Dice, Faulty, Parcels
 
 TWICE = "define i64 @twice(i64 %x) {\n  %y = add i64 %x, %x\n  ret i64 %y\n}\n"
 

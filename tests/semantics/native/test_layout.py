@@ -9,12 +9,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.compile import compile_model
 from conclave.language.data.types import FifoLeaf, Leaf, ScalarLeaf
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.native.layout import StateLayout
-from conclave.transitions.expr import Terms
-from conclave.transitions.system import Cell, Instance, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.transitions.expr import Terms
+from conclave.semantics.transitions.system import Cell, Instance, TransitionSystem
 from tests.random_cases import cases
 
 scalars = st.builds(

@@ -8,13 +8,13 @@ import pytest
 
 from conclave import ANY, Bool, Counter, Map, Model, Network, Optional, Range, Record, Var, receive, rule, when
 from conclave.checking.loading.find_model import find_model
-from conclave.compiler.compile import compile_model
-from conclave.native import step
-from conclave.native.compiled import NativeSystem
-from conclave.native.successors import successors
-from conclave.search.memory.sleep_sets import LabelKinds
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Terms
+from conclave.engines.search.memory.sleep_sets import LabelKinds
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native import step
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.native.successors import successors
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Terms
 from tests.random_cases import some
 
 MODELS = [

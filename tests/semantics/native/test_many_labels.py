@@ -4,7 +4,7 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Cause
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 from tests.random_models import RandomModel
 
 SOURCE = """from conclave import *

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from conclave.language.data.types import FifoLeaf, ScalarLeaf
-from conclave.native.compiled import compile_native
-from conclave.native.membership import split_membership_queries
-from conclave.transitions.expr import Expr, Sort, Terms
-from conclave.transitions.system import Cell, Predicate
-from tests.native.calling import native_mask
-from tests.native.expressions import bare_system
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.native.membership import split_membership_queries
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.system import Cell, Predicate
+from tests.semantics.native.calling import native_mask
+from tests.semantics.native.expressions import bare_system
 
 
 def any_element(

@@ -5,9 +5,9 @@ from collections import Counter
 import pytest
 
 from conclave import Model, Range, Var, check, rule, when
-from conclave.compiler.compile import compile_model
 from conclave.language.tables import Table, look_up
-from conclave.transitions.evaluate_expr import successors
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.evaluate_expr import successors
 from tests.random_cases import large
 
 SIZE = 20_011

@@ -7,8 +7,8 @@ from math import comb
 
 import pytest
 
-from conclave.runs.forecast import Forecast
-from conclave.runs.progress import Progress
+from conclave.semantics.requests.forecast import Forecast
+from conclave.semantics.requests.progress import Progress
 
 
 @pytest.mark.parametrize("switches", [28, 34, 40])

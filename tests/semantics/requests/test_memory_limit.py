@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.runs.memory_limit import default_memory, free_memory, parse_memory
+from conclave.semantics.requests.memory_limit import default_memory, free_memory, parse_memory
 from tests.random_cases import large
 
 
@@ -95,10 +95,10 @@ def test_trees_of_any_width_fit_into_the_share_of_a_search() -> None:
     """While a search changes the shape of its tree, two trees exist together."""
     script = """
 import resource
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
-from conclave.search.memory.tree import CompressionTree
-from conclave.search.memory.tree_shape import default_shape
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
+from conclave.engines.search.memory.tree import CompressionTree
+from conclave.engines.search.memory.tree_shape import default_shape
 kernels = load_kernels()
 resource.setrlimit(resource.RLIMIT_AS, (8 << 30, 8 << 30))
 limit = fit_address_space(1 << 40, SEARCH_FACTOR)
@@ -112,7 +112,7 @@ for words in 2, 20, 40, 100, 600:
 @pytest.mark.parametrize("calls", [large(0), 1, large(3), large(6)])
 def test_a_failed_reservation_keeps_what_the_search_has_found(calls: int, monkeypatch) -> None:
     from conclave import check
-    from conclave.search.memory import allocation, memory_search
+    from conclave.engines.search.memory import allocation, memory_search
 
     advance, reserve, attempts = memory_search.MemorySearch.advance, allocation.mmap.mmap, itertools.count()
 

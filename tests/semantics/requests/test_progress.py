@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.runs.progress import RATE_WINDOW_SECONDS, RateMeter
+from conclave.semantics.requests.progress import RATE_WINDOW_SECONDS, RateMeter
 
 
 def test_a_pause_does_not_stop_it() -> None:

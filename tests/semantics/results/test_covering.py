@@ -10,11 +10,11 @@ import pytest
 from conclave import UNLIMITED, check, invariant
 from conclave.command.main import main
 from conclave.models.bully import Bully
-from conclave.runs.contradictions import contradictions
-from conclave.runs.covering import covers, withdraw_uncovered
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.covering import covers, withdraw_uncovered
+from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 BOUND = Limit(LimitKind.WITHIN, "term < 2")
 OF_ENGINE = Limit(LimitKind.SPREAD, "counters are at most 3 apart", is_of_engine=True)

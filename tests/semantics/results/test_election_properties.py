@@ -11,9 +11,9 @@ import pytest
 from conclave import Election, Map, all_but, check, invariant
 from conclave.base.errors import ModelMistake
 from conclave.command.main import main
-from conclave.runs.property_selection import select_properties
-from conclave.suites.check_suites import SuiteOptions, check_one
-from conclave.suites.suite import read_suite
+from conclave.regression.suites.check_suites import SuiteOptions, check_one
+from conclave.regression.suites.suite import read_suite
+from conclave.semantics.requests.property_selection import select_properties
 
 EVERY = ["uniqueness", "validity", "no dead leader", "agreement", "no stuck state"]
 EVERY_RUN = ["termination", "recovery", "no dead end"]

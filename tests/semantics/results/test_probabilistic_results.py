@@ -6,7 +6,7 @@ from fractions import Fraction
 
 import pytest
 
-from conclave.runs.probabilistic_results import Value
+from conclave.semantics.results.probabilistic_results import Value
 
 
 @pytest.mark.parametrize(

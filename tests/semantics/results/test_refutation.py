@@ -8,12 +8,12 @@ from conclave import Counter as Endless
 from conclave import Map, Range, rule, when
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, told_by
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.property_selection import state_properties
-from conclave.runs.refutation import confirm_violation, describe_violation
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, VerdictBuilder
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.refutation import confirm_violation, describe_violation
+from conclave.semantics.results.verdict import Outcome, VerdictBuilder
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
 from tests.examples.coin import Counter, Greedy
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.models.raft import Raft
-from conclave.runs.scope_text import describe_faults
+from conclave.semantics.results.scope_text import describe_faults
 
 
 @pytest.mark.parametrize(("bound", "words"), [(0, "no faults"), (2, "the model's own faults (early_timeout)")])

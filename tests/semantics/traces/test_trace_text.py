@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from conclave.language.data.types import EnumType, IntType, OptionalType, RecordType
-from conclave.runs.trace_text import format_value, printable
+from conclave.semantics.traces.trace_text import format_value, printable
 
 
 class Kind(Enum):

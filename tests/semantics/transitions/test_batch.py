@@ -8,14 +8,14 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.transitions.batch import BatchEvaluator
-from conclave.transitions.evaluate_expr import evaluate, successors
-from conclave.transitions.expr import Sort
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.batch import BatchEvaluator
+from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from conclave.semantics.transitions.expr import Sort
+from tests.engines.smt.sample_models import SAMPLES, sample
+from tests.engines.smt.states import states_of
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel, random_models
-from tests.smt.sample_models import SAMPLES, sample
-from tests.smt.states import states_of
 
 RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthCheck))
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from tests.generation.chooser import Chooser, Seeded
 from tests.random_cases import some
 

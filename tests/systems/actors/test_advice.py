@@ -9,9 +9,9 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors import endless as endless_actors
 from conclave.base.deadline import OutOfTime
 from conclave.errors import UsageError
+from conclave.systems.actors import endless as endless_actors
 from tests.random_cases import large, some
 
 from .test_hidden_state import refusal, written
@@ -136,6 +136,6 @@ def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, 
     def time_out(check, request, engine):
         raise OutOfTime("out of time")
 
-    monkeypatch.setattr("conclave.actors.checking.ActorCheck.check", time_out)
+    monkeypatch.setattr("conclave.systems.actors.checking.ActorCheck.check", time_out)
     verdict = check(written(tmp_path, f"self.x = min(self.x + 1, {limit})"), n=2).verdict("uniqueness")
     assert ("self.x keeps growing" in verdict.reason, "--seconds" in verdict.reason) == (grows, not grows)

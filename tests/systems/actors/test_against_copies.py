@@ -5,8 +5,8 @@ from random import Random
 import pytest
 
 from conclave import Actor, check, invariant
-from conclave.actors import numbering
-from tests.actors.copying import Plain, Search, generated
+from conclave.systems.actors import numbering
+from tests.systems.actors.copying import Plain, Search, generated
 
 pytestmark = pytest.mark.filterwarnings("ignore:no node leads")
 

@@ -7,11 +7,11 @@ import logging
 import pytest
 
 from conclave import Actor, Param, assert_holds, check, explore, invariant, reachable, replay
-from conclave.actors import numbering, tables
 from conclave.command.main import main
 from conclave.errors import ModelMistake, UsageError
-from tests.reports.conftest import chromium, shared_browser  # noqa: F401
-from tests.reports.standalone.test_standalone_page import asked
+from conclave.systems.actors import numbering, tables
+from tests.command.reports.conftest import chromium, shared_browser  # noqa: F401
+from tests.command.reports.standalone.test_standalone_page import asked
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -59,7 +59,7 @@ def test_an_exception_is_a_model_error_with_its_traceback(run, tmp_path):
     assert error["reason"].startswith("ValueError: min()")
     assert len(error["trace"]) == 2 + 2 + 1 + 1  # two starts, a delivery and a loss, a tick, the timeout
     assert any('highest.py", line 17, in on_timeout' in line for line in error["output"][-1])
-    assert not any("conclave/actors" in line for line in error["output"][-1])
+    assert not any("conclave/systems/actors" in line for line in error["output"][-1])
 
 
 def test_the_debugger_stops_in_each_step(run, monkeypatch):

@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from conclave import Actor, Param, check
-from conclave.actors import checking as actors
-from conclave.actors import endless as endless_actors
 from conclave.checking.verdicts.unknown import all_unknown, out_of_time
-from conclave.runs.progress import Progress
-from conclave.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.semantics.requests.progress import Progress
+from conclave.systems.actors import checking as actors
+from conclave.systems.actors import endless as endless_actors
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 

@@ -9,7 +9,7 @@ from conclave import check
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
-EXAMPLES = Path(__file__).parent.parent.parent / "examples"
+EXAMPLES = Path(__file__).parents[3] / "examples"
 FAULTS = [
     {"crashes": 1},
     {"crashes": 1, "restarts": 1},

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import check
-from conclave.runs.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome
 
 ACTOR = """
 from conclave import Actor

@@ -5,8 +5,8 @@ import textwrap
 import pytest
 
 from conclave import check
-from conclave.actors import numbering, sandbox
 from conclave.errors import ModelMistake
+from conclave.systems.actors import numbering, sandbox
 
 pytestmark = pytest.mark.filterwarnings("ignore:the model has only one state")
 

@@ -23,14 +23,14 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import Actor, Party, Program, check
-from conclave.actors.host import MAX_MESSAGE_BYTES, _reject_self_connection
-from conclave.actors.serve import serve
-from conclave.actors.snapshot import Snapshot
-from conclave.actors.wire import Codec, Malformed
 from conclave.errors import UsageError
+from conclave.systems.actors.host import MAX_MESSAGE_BYTES, _reject_self_connection
+from conclave.systems.actors.serve import serve
+from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.actors.wire import Codec, Malformed
 from tests.random_cases import cases, some
 
-RAFT = Path(__file__).parent.parent.parent / "examples" / "raft.py"
+RAFT = Path(__file__).parents[3] / "examples" / "raft.py"
 
 
 def free_addresses(count):

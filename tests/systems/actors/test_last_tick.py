@@ -5,10 +5,10 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.durations import longest_duration
 from conclave.base.deadline import Cause
 from conclave.checking.loading.find_model import find_model
-from conclave.runs.limits import LimitKind
+from conclave.semantics.results.limits import LimitKind
+from conclave.systems.actors.durations import longest_duration
 
 ACTOR = """
 from conclave import Actor, Param

@@ -7,8 +7,8 @@ from contextlib import nullcontext
 import pytest
 
 from conclave import Actor, Param, Party, check, invariant
-from conclave.actors.blocking import block_on, call_blocking
 from conclave.errors import ModelMistake
+from conclave.systems.actors.blocking import block_on, call_blocking
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from conclave import check
-from conclave.actors import sandbox
 from conclave.errors import ModelMistake
+from conclave.systems.actors import sandbox
 from tests.random_cases import large, some
 
 from .test_hidden_state import line_of, refusal, written
@@ -91,7 +91,7 @@ def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, fl
     sources = [head + flow.format(value) for value in values]
     script = "".join(f"g = {{'__name__': 'm'}}; exec({source!r}, g); print(g['ID'])\n" for source in sources)
     first, second = (subprocess.check_output([sys.executable, "-c", script], text=True).splitlines() for _ in "ab")
-    monkeypatch.setattr("conclave.actors.checking.ActorCheck.check", accept)
+    monkeypatch.setattr("conclave.systems.actors.checking.ActorCheck.check", accept)
     for k, top in enumerate(sources):
         (folder := Path(tmp_path, str(k))).mkdir()
         (folder / "ids.py").write_text(top)

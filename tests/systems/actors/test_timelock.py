@@ -6,11 +6,11 @@ import networkx as nx
 import pytest
 
 from conclave import check
-from conclave.actors.timelock import may_stop_time
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
+from conclave.systems.actors.timelock import may_stop_time
 from tests.random_cases import middle
 
 RELAY = """
@@ -90,12 +90,12 @@ def raising(error):
 
 
 def test_a_partial_result_proves_nothing_before_the_test(tmp_path, monkeypatch):
-    monkeypatch.setattr("conclave.actors.checking._with_findings", raising(OutOfTime("out of time")))
+    monkeypatch.setattr("conclave.systems.actors.checking._with_findings", raising(OutOfTime("out of time")))
     assert checked(tmp_path, {0: [0]}, engine="por", seconds=600).verdict("uniqueness").cause is Cause.TIME
 
 
 def test_an_interrupt_of_the_second_search_keeps_the_runs_of_the_first(tmp_path, monkeypatch):
-    monkeypatch.setattr("conclave.actors.timelock._urgent_cycles", raising(KeyboardInterrupt))
+    monkeypatch.setattr("conclave.systems.actors.timelock._urgent_cycles", raising(KeyboardInterrupt))
     path = tmp_path / "relay.py"
     path.write_text(RELAY.format(replies={0: [0]}, reaction="self.leader = self.me", timeout="pass"))
     try:

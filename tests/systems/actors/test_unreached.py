@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.process import ActorEvent, EventKind, InternedMessage
-from conclave.actors.unreached import unreached_lines
+from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
+from conclave.systems.actors.unreached import unreached_lines
 from tests.random_cases import large, some
 
 pytestmark = pytest.mark.usefixtures("short_audit")

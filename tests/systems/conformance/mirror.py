@@ -8,7 +8,7 @@ from typing import Any
 from conclave.language.data.types import MapType
 from conclave.language.data.values import to_view
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.systems.conformance.abstraction import plain_python
 
 

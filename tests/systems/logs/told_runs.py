@@ -11,9 +11,9 @@ from conclave.language.data import types
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.parties import node_type
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.absolute_counters import absolute_model
 from conclave.systems.logs.event import Event, Line, Logs
 
 

@@ -1,6 +1,6 @@
 import pytest
 
-from tests.programs.real_postgres import real_postgres
+from tests.systems.programs.real_postgres import real_postgres
 
 
 @pytest.fixture(scope="session")

@@ -1,6 +1,6 @@
 """Runs CPython's own tests, from the installed Python, in one process of the virtual machine.
 
-    python -m tests.programs.cpython_tests test.test_select [PATTERN]
+    python -m tests.systems.programs.cpython_tests test.test_select [PATTERN]
 
 Each choice takes its first option. A refusal ends the process, and a new one goes on with the next test.
 """
@@ -15,11 +15,11 @@ from pathlib import Path
 
 import pytest
 
-from conclave.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
-from conclave.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.programs.machine.packets import Alarm
+from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
+from conclave.systems.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
+from conclave.systems.programs.machine.packets import Alarm
 
 PASSED, SKIPPED, REFUSED, FAILED = "passed", "skipped", "refused", "failed"
 _MAX_STEPS = 3000

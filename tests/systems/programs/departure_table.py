@@ -1,11 +1,11 @@
-"""Makes the table of departures in the manual. ``python -m tests.programs.departure_table`` writes it there."""
+"""Makes the table of departures in the manual. ``python -m tests.systems.programs.departure_table`` writes it there."""
 
 import re
 from pathlib import Path
 
-from conclave.programs.departures import DEPARTURES
+from conclave.systems.programs.departures import DEPARTURES
 
-PAGE = Path(__file__).parents[2] / "docs" / "machine.md"
+PAGE = Path(__file__).parents[3] / "docs" / "machine.md"
 _HEADER = "| of | treatment | departure |\n| --- | --- | --- |\n"
 
 

@@ -3,10 +3,10 @@
 from collections import defaultdict
 
 from conclave import PostgresServer
-from conclave.actors.sandbox import Retuned
-from conclave.programs.servers.postgres.database import Database
-from conclave.programs.world import World
-from tests.programs.real_postgres import LOG_IN, answer, request
+from conclave.systems.actors.sandbox import Retuned
+from conclave.systems.programs.servers.postgres.database import Database
+from conclave.systems.programs.world import World
+from tests.systems.programs.real_postgres import LOG_IN, answer, request
 
 HOUR = 3_600_000
 SCHEMA = """CREATE TABLE t (

@@ -4,12 +4,12 @@ from contextlib import suppress
 from dataclasses import replace
 from textwrap import dedent, indent
 
-from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.checking.loading.find_model import find_model
-from conclave.programs.behavior import ProgramBehavior, new_modules
-from conclave.programs.machine.packets import Alarm
-from conclave.programs.world import World
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs.behavior import ProgramBehavior, new_modules
+from conclave.systems.programs.machine.packets import Alarm
+from conclave.systems.programs.world import World
 
 CHECK = """
 from conclave import Param, Program

@@ -1,10 +1,10 @@
 """Runs programs once, without faults and with the first option of each choice, and shows what they hold afterwards."""
 
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.checking.loading.find_model import find_model
-from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.swarm import run_plainly
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs.live.run import LiveRun, Rules
+from conclave.systems.programs.live.swarm import run_plainly
 
 
 def attribute_after_a_run(path, name, **parameters):

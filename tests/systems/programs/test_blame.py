@@ -13,22 +13,22 @@ from types import ModuleType, SimpleNamespace
 import pytest
 
 from conclave import check
-from conclave.actors.growth import describe_growth
-from conclave.actors.import_draws import is_stdlib
-from conclave.actors.sandbox import StepAborted
 from conclave.base.errors import ModelMistake, Position
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.programs.formatting import format_bytes
-from conclave.programs.loading import kernel, library, versions
-from conclave.programs.machine import scheduler
-from conclave.programs.remarks import describe_tiny_tick
-from conclave.programs.timeline.folding import fold
-from conclave.runs.timeline import Entry
-from tests.programs.one_process import Cases, functions
-from tests.programs.test_imports import Jobs
-from tests.programs.test_live_runs import program
-from tests.programs.test_sweep import lock
+from conclave.semantics.traces.timeline import Entry
+from conclave.systems.actors.growth import describe_growth
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.actors.sandbox import StepAborted
+from conclave.systems.programs.formatting import format_bytes
+from conclave.systems.programs.loading import kernel, library, versions
+from conclave.systems.programs.machine import scheduler
+from conclave.systems.programs.remarks import describe_tiny_tick
+from conclave.systems.programs.timeline.folding import fold
+from tests.systems.programs.one_process import Cases, functions
+from tests.systems.programs.test_imports import Jobs
+from tests.systems.programs.test_live_runs import program
+from tests.systems.programs.test_sweep import lock
 
 
 def cases_of(directory, bodies):

@@ -5,8 +5,8 @@ import sys
 
 import pytest
 
-from tests.programs.one_process import Cases, functions
 from tests.random_cases import large
+from tests.systems.programs.one_process import Cases, functions
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the virtual machine follows Linux")
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.programs.cpython_tests import assert_only_known_failures, require, run_module
+from tests.systems.programs.cpython_tests import assert_only_known_failures, require, run_module
 
 SETUP = "import os, shutil; del os.setxattr, os.sendfile; shutil._USE_CP_SENDFILE = False"
 """The tests would try these calls at import, and the refusal would end them all."""

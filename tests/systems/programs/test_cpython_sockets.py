@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.programs.cpython_tests import assert_only_known_failures, require, run_module
+from tests.systems.programs.cpython_tests import assert_only_known_failures, require, run_module
 
 pytestmark = pytest.mark.full
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.programs.cpython_tests import assert_only_known_failures, require, run_module
+from tests.systems.programs.cpython_tests import assert_only_known_failures, require, run_module
 
 KNOWN = {
     "test.test_queue": {

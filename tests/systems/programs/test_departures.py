@@ -13,16 +13,16 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import PostgresServer, RedisServer, ZooKeeperServer, check
-from conclave.actors.rewriting import HIDDEN
 from conclave.checking.loading.find_model import find_model
-from conclave.programs import departures
-from conclave.programs.departures import DEPARTURES, Treatment
-from conclave.programs.drivers import hooks
-from conclave.programs.loading import at_import, library
-from tests.programs.departure_table import PAGE, page_with_table
-from tests.programs.real_postgres import LOG_IN, request
-from tests.programs.test_programs import write_program
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs import departures
+from conclave.systems.programs.departures import DEPARTURES, Treatment
+from conclave.systems.programs.drivers import hooks
+from conclave.systems.programs.loading import at_import, library
 from tests.random_cases import large, middle
+from tests.systems.programs.departure_table import PAGE, page_with_table
+from tests.systems.programs.real_postgres import LOG_IN, request
+from tests.systems.programs.test_programs import write_program
 
 SOURCES = [path for path in Path(departures.__file__).parent.rglob("*.py") if path.name != "departures.py"]
 
@@ -140,7 +140,7 @@ def test_a_verdict_names_what_a_server_simplifies(tmp_path, server):
 @pytest.mark.quick
 def test_the_manual_has_the_table():
     assert departures.NO_TYPING in PAGE.read_text()
-    assert PAGE.read_text() == page_with_table(), "run python -m tests.programs.departure_table"
+    assert PAGE.read_text() == page_with_table(), "run python -m tests.systems.programs.departure_table"
 
 
 def run(directory, main, members="", top="", checked="uniqueness", **parameters):
@@ -299,7 +299,7 @@ def test_retries_of_kazoo_have_their_jitter(tmp_path, limit, expected):
 
 
 def test_cjson_writes_fourteen_digits_and_escapes_slashes():
-    coverage = pytest.importorskip("conclave.programs.servers.redis_coverage")
+    coverage = pytest.importorskip("conclave.systems.programs.servers.redis_coverage")
     document = [1700000000123456, 1700000000123, 2.0, 0.1, 'a/"12345678901234567" é']
     expected = '[1.7000000001235e+15,1700000000123,2,0.1,"a\\/\\"12345678901234567\\" é"]'
     assert coverage.as_cjson(json.dumps(document, separators=(",", ":")).encode()) == expected.encode()
@@ -312,7 +312,7 @@ CENTS = st.integers(-(10**6), 10**6).map(lambda cents: Decimal(cents).scaleb(-2)
 @given(CENTS, CENTS, st.integers(2**53, 2**62))
 def test_numeric_computes_in_decimal(a, b, long):
     pytest.importorskip("pglast")
-    from conclave.programs.servers.postgres import backend, clock, database
+    from conclave.systems.programs.servers.postgres import backend, clock, database
 
     truths = [
         f"({a}) + ({b}) = ({a + b})",
@@ -375,7 +375,7 @@ def seconds_until_linux_gives_up(idle, interval, count, user_timeout):
 @given(st.integers(1, 99), st.integers(0, 99), st.integers(0, 12), st.just(0) | st.integers(1, 200_000))
 def test_keepalives_to_a_machine_that_is_off_take_as_long_as_in_linux(idle, interval, count, user_timeout):
     pytest.importorskip("pglast")
-    from conclave.programs.servers.postgres import database, settings
+    from conclave.systems.programs.servers.postgres import database, settings
 
     session = database.Session()
     given = {"keepalives_idle": idle, "keepalives_interval": interval, "keepalives_count": count}

@@ -11,9 +11,9 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes.sizing import fit_sizes
-from conclave.reports.live import session as sessions
-from conclave.runs.subject import subject_of
-from tests.programs.test_timeline import SAMPLES
+from conclave.command.reports.live import session as sessions
+from conclave.semantics.requests.subject import subject_of
+from tests.systems.programs.test_timeline import SAMPLES
 
 INTERNAL = re.compile(r"on_(start|message|segment|time)|tick|stopwatch|timer\[|actor\[|_left|\(i=|apart")
 

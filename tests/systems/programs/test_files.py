@@ -4,9 +4,9 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from tests.programs.plain_runs import attribute_after_a_run
-from tests.programs.test_programs import EXAMPLES, write_program
 from tests.random_cases import large
+from tests.systems.programs.plain_runs import attribute_after_a_run
+from tests.systems.programs.test_programs import EXAMPLES, write_program
 
 SHARED = "shared = '/var/lock'\nclaims = ('uniqueness',)"
 TOP = "import fcntl, os, pathlib"

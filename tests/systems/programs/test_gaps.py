@@ -7,13 +7,13 @@ from itertools import product
 import pytest
 
 from conclave import check
-from conclave.actors.process import ActorEvent, ActorMove, EventKind
-from conclave.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
 from conclave.base.errors import ModelMistake
 from conclave.command.main import main as conclave
-from conclave.programs.machine import console, files
-from conclave.programs.machine.packets import Alarm
-from tests.programs.test_programs import behavior_of, write_program
+from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
+from conclave.systems.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
+from conclave.systems.programs.machine import console, files
+from conclave.systems.programs.machine.packets import Alarm
+from tests.systems.programs.test_programs import behavior_of, write_program
 
 GAPS = [
     "sys.stdout.detach()",  # an attribute that only the real object has

@@ -5,9 +5,9 @@ from random import Random
 
 import pytest
 
-from conclave.actors.sandbox import without_collector
-from tests.programs.one_process import Cases, functions
+from conclave.systems.actors.sandbox import without_collector
 from tests.random_cases import cases
+from tests.systems.programs.one_process import Cases, functions
 
 HEAD = """
 import collections, contextlib, contextvars, fcntl, functools, logging, socket, threading, time, types

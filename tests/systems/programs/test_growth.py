@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from conclave.actors.growth import describe_growth
 from conclave.checking.loading.find_model import find_model
-from conclave.runs.subject import subject_of
+from conclave.semantics.requests.subject import subject_of
+from conclave.systems.actors.growth import describe_growth
 
 CHECK = """
 from conclave import KubernetesServer, Party, Program

@@ -15,17 +15,17 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.process import ActorEvent, ActorMove, EventKind
-from conclave.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.programs.loading import kernel, library
-from conclave.programs.process import ProgramProcess
-from conclave.runs.subject import subject_of
+from conclave.semantics.requests.subject import subject_of
+from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
+from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
+from conclave.systems.programs.loading import kernel, library
+from conclave.systems.programs.process import ProgramProcess
 from tests.random_cases import cases, large, some
 
 SAMPLES = Path(__file__).parent / "samples"
-EXAMPLES = Path(__file__).parents[2] / "examples"
+EXAMPLES = Path(__file__).parents[3] / "examples"
 NODE = """\
 from conclave import Program
 class Node(Program):

@@ -10,9 +10,9 @@ from types import CellType
 import numpy as np
 import pytest
 
-from conclave.actors.rewriting import HIDDEN
-from conclave.programs.identity import watch
-from conclave.programs.identity.journal import Journal
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs.identity import watch
+from conclave.systems.programs.identity.journal import Journal
 
 pytestmark = pytest.mark.quick
 

@@ -5,21 +5,21 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import UsageError
-from conclave.programs.live.behavior import LiveBehavior
-from conclave.programs.live.binding import live_behavior
-from conclave.programs.live.known_steps import KnownSteps
-from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.simulation import LiveSimulation
-from conclave.programs.live.swarm import Swarm, idle, seeded, take_any_urgent
-from conclave.programs.process import GARBAGE_SAMPLING
-from conclave.runs.subject import subject_of
-from tests.programs.plain_runs import attribute_after_a_run
-from tests.programs.test_live_runs import program
+from conclave.semantics.requests.subject import subject_of
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs.live.behavior import LiveBehavior
+from conclave.systems.programs.live.binding import live_behavior
+from conclave.systems.programs.live.known_steps import KnownSteps
+from conclave.systems.programs.live.run import LiveRun, Rules
+from conclave.systems.programs.live.simulation import LiveSimulation
+from conclave.systems.programs.live.swarm import Swarm, idle, seeded, take_any_urgent
+from conclave.systems.programs.process import GARBAGE_SAMPLING
 from tests.random_cases import large
+from tests.systems.programs.plain_runs import attribute_after_a_run
+from tests.systems.programs.test_live_runs import program
 
 FAULTS = [{"partitions": 1, "losses": 1}, {"crashes": 1, "restarts": 1}, {"pauses": 1, "cut_links": 1}]
 ACTIONS = [

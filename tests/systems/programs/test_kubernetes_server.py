@@ -17,7 +17,7 @@ import pytest
 
 from conclave import KubernetesServer
 from conclave.errors import ModelMistake
-from tests.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
+from tests.systems.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MAPS = "/api/v1/namespaces/default/configmaps"

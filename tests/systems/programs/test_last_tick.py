@@ -7,11 +7,11 @@ import pytest
 from conclave import check
 from conclave.base.deadline import Cause
 from conclave.base.worker import WorkerFailed
-from conclave.programs.live import simulation
-from conclave.runs.limits import LimitKind
-from tests.programs.one_process import Cases, functions
-from tests.programs.test_programs import write_program
+from conclave.semantics.results.limits import LimitKind
+from conclave.systems.programs.live import simulation
 from tests.random_cases import large
+from tests.systems.programs.one_process import Cases, functions
+from tests.systems.programs.test_programs import write_program
 
 TOP = """
 import json, os, time

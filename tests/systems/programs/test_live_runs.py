@@ -6,20 +6,20 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors import endless
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
-from conclave.actors.steps import outcome_of
 from conclave.base.deadline import Cause
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.errors import ModelMistake
-from conclave.programs import checking
-from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.swarm import Swarm
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome
+from conclave.systems.actors import endless
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.actors.steps import outcome_of
+from conclave.systems.programs import checking
+from conclave.systems.programs.live.run import LiveRun, Rules
+from conclave.systems.programs.live.swarm import Swarm
 from tests.random_cases import large
 
 HEAD = """

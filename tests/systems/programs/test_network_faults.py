@@ -6,10 +6,10 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import UsageError
-from conclave.runs.scope_text import describe_faults
-from conclave.runs.verdict import Outcome
-from tests.programs.test_programs import write_program
+from conclave.semantics.results.scope_text import describe_faults
+from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, middle
+from tests.systems.programs.test_programs import write_program
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 

@@ -6,8 +6,8 @@ import pytest
 
 from conclave import assert_holds, check
 from conclave.command.main import main
-from tests.programs.one_process import Cases, functions
 from tests.random_cases import large, middle
+from tests.systems.programs.one_process import Cases, functions
 
 pytestmark = [
     pytest.mark.usefixtures("short_audit"),

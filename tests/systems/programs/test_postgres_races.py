@@ -6,9 +6,9 @@ from threading import Barrier
 
 import pytest
 
-from tests.programs.model_postgres import HOUR, Model, retuned
-from tests.programs.real_postgres import LOG_IN, Client, answer, real_postgres, request
 from tests.random_cases import cases
+from tests.systems.programs.model_postgres import HOUR, Model, retuned
+from tests.systems.programs.real_postgres import LOG_IN, Client, answer, real_postgres, request
 
 pytest.importorskip("pglast")
 

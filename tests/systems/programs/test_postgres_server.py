@@ -8,13 +8,13 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from tests.programs.model_postgres import HOUR, Model, retuned
-from tests.programs.real_postgres import Client, request, wait_until
 from tests.random_cases import large
+from tests.systems.programs.model_postgres import HOUR, Model, retuned
+from tests.systems.programs.real_postgres import Client, request, wait_until
 
 pytest.importorskip("pglast")
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[3]
 
 
 @pytest.mark.sample(2)
@@ -151,7 +151,7 @@ def test_an_error_in_the_schema_is_shown():
 
 def test_a_missing_package_is_named(monkeypatch):
     for name in ("tuning", "backend", "commands", "execution", "plans", "syntax"):
-        monkeypatch.delitem(sys.modules, f"conclave.programs.servers.postgres.{name}", raising=False)
+        monkeypatch.delitem(sys.modules, f"conclave.systems.programs.servers.postgres.{name}", raising=False)
     monkeypatch.setitem(sys.modules, "pglast", None)
     with pytest.raises(ModelMistake, match="install the extra postgres"):
         Model()
@@ -166,7 +166,7 @@ def test_a_missing_package_is_named(monkeypatch):
         large("examples/postgres_lease.py", False),
         large("examples/postgres_lease.py", True),
         *(
-            large(f"tests/programs/samples/postgres_clients.py:{style}", wrong)
+            large(f"tests/systems/programs/samples/postgres_clients.py:{style}", wrong)
             for style in ("Upserting", "Heartbeating", "Inserting", "Comparing", "Blocking")
             for wrong in (False, True)
         ),
@@ -181,12 +181,14 @@ def test_a_client_has_two_leaders_only_with_its_mistake(path, wrong):
 @pytest.mark.full
 def test_live_runs_find_the_mistake_of_a_client_with_sqlalchemy():
     pytest.importorskip("sqlalchemy")
-    run = check(f"{ROOT}/tests/programs/samples/postgres_clients.py:Alchemy", n=2, wrong=True, engine="simulate")
+    run = check(
+        f"{ROOT}/tests/systems/programs/samples/postgres_clients.py:Alchemy", n=2, wrong=True, engine="simulate"
+    )
     assert list(run.violated) == ["uniqueness"]
 
 
 @pytest.mark.full
 def test_timestamps_age_while_the_server_is_down():
     pytest.importorskip("pg8000")
-    run = check(f"{ROOT}/tests/programs/samples/postgres_clients.py:Aging", n=1, engine="explorer")
+    run = check(f"{ROOT}/tests/systems/programs/samples/postgres_clients.py:Aging", n=1, engine="explorer")
     assert run.holds

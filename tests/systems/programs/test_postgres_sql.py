@@ -8,9 +8,9 @@ from random import Random
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.programs.model_postgres import Model, retuned
-from tests.programs.real_postgres import Client, real_postgres
 from tests.random_cases import cases
+from tests.systems.programs.model_postgres import Model, retuned
+from tests.systems.programs.real_postgres import Client, real_postgres
 
 pytest.importorskip("pglast")
 

@@ -11,16 +11,16 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.sandbox import Retuned, without_collector
-from conclave.actors.walks import random_walk
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.actors.walks import random_walk
 
 PROGRAMS = Path(__file__).parent / "samples"
-EXAMPLES = Path(__file__).parents[2] / "examples"
+EXAMPLES = Path(__file__).parents[3] / "examples"
 RESTART = {"n": 2, "crashes": 1, "restarts": 1}
 
 

@@ -13,13 +13,13 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from tests.programs.model_postgres import SCHEMA, Model
-from tests.programs.real_postgres import real_postgres
 from tests.random_cases import cases, large
+from tests.systems.programs.model_postgres import SCHEMA, Model
+from tests.systems.programs.real_postgres import real_postgres
 
 pytest.importorskip("pglast")
 psycopg = pytest.importorskip("psycopg", exc_type=ImportError)
-libpq = pytest.importorskip("conclave.programs.drivers.libpq")
+libpq = pytest.importorskip("conclave.systems.programs.drivers.libpq")
 
 CLIENTS = Path(__file__).parent / "samples/psycopg_clients.py"
 INSERT = "INSERT INTO t (id) VALUES (%s) RETURNING id"

@@ -14,14 +14,14 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from conclave.programs.live.behavior import LiveWorld
-from conclave.programs.loading.pydantic import PYDANTIC
-from conclave.programs.machine import spinning
-from conclave.programs.machine.scheduler import _report_unraisable
-from conclave.programs.world import World
-from conclave.runs.verdict import Outcome
-from tests.programs.one_process import Cases, functions
+from conclave.semantics.results.verdict import Outcome
+from conclave.systems.programs.live.behavior import LiveWorld
+from conclave.systems.programs.loading.pydantic import PYDANTIC
+from conclave.systems.programs.machine import spinning
+from conclave.systems.programs.machine.scheduler import _report_unraisable
+from conclave.systems.programs.world import World
 from tests.random_cases import middle
+from tests.systems.programs.one_process import Cases, functions
 
 IMPORTS = "import io, os, random, socket, sys, threading, time\n"
 

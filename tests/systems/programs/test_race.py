@@ -8,12 +8,12 @@ import pytest
 
 from conclave import check, check_faults
 from conclave.command.main import main
-from conclave.programs import checking
-from conclave.programs.live import beside
-from conclave.runs.verdict import Outcome
-from conclave.tolerance import job
-from tests.programs.test_live_runs import COUNTING, UNREADABLE, program
+from conclave.regression.faults import job
+from conclave.semantics.results.verdict import Outcome
+from conclave.systems.programs import checking
+from conclave.systems.programs.live import beside
 from tests.random_cases import large
+from tests.systems.programs.test_live_runs import COUNTING, UNREADABLE, program
 
 
 def failing_or_leading(seed):

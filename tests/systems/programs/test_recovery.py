@@ -11,9 +11,9 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.command.main import main as conclave
-from conclave.programs.remarks import LOCK_NOTE
-from tests.programs.test_programs import write_program
+from conclave.systems.programs.remarks import LOCK_NOTE
 from tests.random_cases import large, middle
+from tests.systems.programs.test_programs import write_program
 
 TOP = """class Cleaner(str):
     def __del__(self): os.path.exists(self) and os.remove(str(self))

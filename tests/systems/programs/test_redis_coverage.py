@@ -8,10 +8,10 @@ import pytest
 
 from conclave import RedisServer
 from conclave.errors import ModelMistake
-from conclave.programs.servers.mentions import mentions_in
-from tests.programs.driven import PATIENCE, Driven, every_outcome
-from tests.programs.test_redis_server import read_reply, real, redis  # noqa: F401  # a fixture
+from conclave.systems.programs.servers.mentions import mentions_in
 from tests.random_cases import cases
+from tests.systems.programs.driven import PATIENCE, Driven, every_outcome
+from tests.systems.programs.test_redis_server import read_reply, real, redis  # noqa: F401  # a fixture
 
 CONTENTS = [
     "FLUSHALL",

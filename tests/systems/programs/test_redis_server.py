@@ -18,10 +18,10 @@ from types import SimpleNamespace
 import pytest
 
 from conclave import RedisServer, check
-from conclave.actors.growth import probe_growth
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
-from conclave.runs.subject import subject_of
+from conclave.semantics.requests.subject import subject_of
+from conclave.systems.actors.growth import probe_growth
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -168,7 +168,7 @@ def test_a_script_has_no_clock_files_or_unknown_names(script):
 
 
 def test_a_missing_package_is_named(monkeypatch):
-    monkeypatch.delitem(sys.modules, "conclave.programs.servers.redis_commands", raising=False)
+    monkeypatch.delitem(sys.modules, "conclave.systems.programs.servers.redis_commands", raising=False)
     monkeypatch.setitem(sys.modules, "lupa", None)
     with pytest.raises(ModelMistake, match=r"pip install 'fakeredis\[lua\]"):
         Driven()

@@ -11,9 +11,9 @@ from threading import Barrier
 import pytest
 
 from conclave import check
-from tests.programs import test_kubernetes_server, test_redis_server, test_zookeeper_server
-from tests.programs.driven import PATIENCE
-from tests.programs.samples import races
+from tests.systems.programs import test_kubernetes_server, test_redis_server, test_zookeeper_server
+from tests.systems.programs.driven import PATIENCE
+from tests.systems.programs.samples import races
 
 pytestmark = [pytest.mark.full, pytest.mark.usefixtures("short_audit")]
 

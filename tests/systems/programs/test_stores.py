@@ -11,8 +11,8 @@ import pytest
 
 from conclave import HttpServer, check
 from conclave.errors import ModelMistake
-from tests.programs.driven import Driven
 from tests.random_cases import cases, large
+from tests.systems.programs.driven import Driven
 
 pytestmark = [
     pytest.mark.usefixtures("short_audit"),
@@ -20,7 +20,7 @@ pytestmark = [
 ]
 
 SAMPLES = Path(__file__).parent / "samples" / "store_clients.py"
-EXAMPLES = Path(__file__).parents[2] / "examples"
+EXAMPLES = Path(__file__).parents[3] / "examples"
 
 
 def search(name, **given):

@@ -9,22 +9,22 @@ from random import Random
 import pytest
 
 from conclave import ANY, check, check_faults
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.base.deadline import Deadline, OutOfTime
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.programs import behavior, checking
-from conclave.programs.checking import RunThenProve
-from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.simulation import LiveSimulation
-from conclave.programs.live.swarm import Swarm, run_plainly
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome
-from tests.programs.test_live_runs import heartbeats, program
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs import behavior, checking
+from conclave.systems.programs.checking import RunThenProve
+from conclave.systems.programs.live.run import LiveRun, Rules
+from conclave.systems.programs.live.simulation import LiveSimulation
+from conclave.systems.programs.live.swarm import Swarm, run_plainly
 from tests.random_cases import large, middle
+from tests.systems.programs.test_live_runs import heartbeats, program
 
 SEEDS = [0, *map(large, range(1, 8))]
 
@@ -304,7 +304,7 @@ def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path,
 
 @pytest.mark.quick
 def test_one_pause_outlasts_a_lease_of_minutes(tmp_path, monkeypatch):
-    monkeypatch.setattr("conclave.programs.live.sweep._WAITING_STEPS", 50)
+    monkeypatch.setattr("conclave.systems.programs.live.sweep._WAITING_STEPS", 50)
     monkeypatch.setattr(LiveSimulation, "_schedule", lambda simulation: simulation._sweep.runs())
     body = """
     def main(self):
@@ -320,7 +320,7 @@ def test_one_pause_outlasts_a_lease_of_minutes(tmp_path, monkeypatch):
 @pytest.mark.quick
 def test_a_sweep_names_a_loop_that_stops_time(tmp_path, monkeypatch):
     for name in ("_SURVEY_STEPS", "_WAITING_STEPS", "_AFTERMATH_STEPS"):
-        monkeypatch.setattr(f"conclave.programs.live.sweep.{name}", 60)
+        monkeypatch.setattr(f"conclave.systems.programs.live.sweep.{name}", 60)
     body = """
     shared = "/var/lock"
 

@@ -8,10 +8,10 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.programs.servers.postgres import wire
-from conclave.reports.evidence import trace_player
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.sequence.text import diagram_text
+from conclave.command.reports.evidence import trace_player
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.systems.programs.servers.postgres import wire
 
 SAMPLES = Path(__file__).parent / "samples" / "timelines.py"
 

@@ -14,7 +14,7 @@ import pytest
 
 from conclave import ZooKeeperServer
 from conclave.errors import ModelMistake
-from tests.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
+from tests.systems.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
 
 wire = pytest.importorskip("kazoo.protocol.serialization")
 security = pytest.importorskip("kazoo.security")

@@ -6,9 +6,9 @@ from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import ViolationSearch
 from conclave.checking.beyond.stepper import LOOK_UP, Stepper
 from conclave.checking.shrinking.deletion import Candidate
-from conclave.counterexamples.confirm import Observer, bad_prefix_length
+from conclave.engines.counterexamples.confirm import Observer, bad_prefix_length
+from conclave.engines.liveness.ltl.lasso_check import Position
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of
-from conclave.liveness.ltl.lasso_check import Position
 
 
 class BadPrefixSearch(ViolationSearch):

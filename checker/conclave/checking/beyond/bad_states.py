@@ -9,8 +9,8 @@ from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, 
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.runs.refutation import is_in_scope
-from conclave.runs.step_properties import EveryStep
+from conclave.semantics.results.refutation import is_in_scope
+from conclave.semantics.traces.step_properties import EveryStep
 
 
 class ViolationSearch(ABC):

@@ -6,9 +6,9 @@ from the other, so only the counted copy supports the verdict.
 
 from conclave.base.deadline import Cause
 from conclave.checking.beyond.counting import Counted
-from conclave.runs.limits import LimitKind
-from conclave.runs.random_loops import chooses_at_random
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.traces.random_loops import chooses_at_random
 
 _REMEDY = "count rounds with a Counter and without within(...), or use --bounded to check the bounded model alone"
 

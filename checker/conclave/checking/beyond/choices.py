@@ -13,9 +13,9 @@ from conclave.checking.beyond.linear_numbers import MixedLines, NotLinear, Valid
 from conclave.language.data.types import IntType, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.parties import node_type
-from conclave.runs.scope_text import belongs_to_environment
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.results.scope_text import belongs_to_environment
 
 _MAX_EXECUTIONS = 64
 """A step whose guards have more cases than this may be enabled."""

@@ -9,17 +9,17 @@ from random import Random
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.stepper import OutOfWork
-from conclave.compiler.compile import compile_model
-from conclave.compiler.meter import WORK_PER_SECOND, Meter
+from conclave.engines.search.random_walk import Walker
+from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind
 from conclave.language.model import Model
-from conclave.native.compiled import FEW_LABELS, compile_native
-from conclave.runs.property_selection import select_properties
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.trace import Trace
-from conclave.runs.widened_model import embed_state
-from conclave.search.random_walk import Walker
-from conclave.search.shrinking import replay_labels, shrink
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.native.compiled import FEW_LABELS, compile_native
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.widened_model import embed_state
 
 _COMPILER_WORK = WORK_PER_SECOND // 2
 """A model that is harder to compile gets no such runs."""

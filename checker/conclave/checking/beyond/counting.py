@@ -21,13 +21,13 @@ from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.forecast import Budget
-from conclave.runs.request import Request
-from conclave.runs.scope_text import early_timeouts_suffix
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.scope_text import early_timeouts_suffix
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 @dataclass(frozen=True)

@@ -11,19 +11,19 @@ from conclave.checking.beyond.lifting import first_passed_bound
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
 from conclave.checking.verdicts import temporal
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.model import Model, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs import refutation
-from conclave.runs.growth import growing_variables, shape_of
-from conclave.runs.limits import LimitKind, describe_bounds
-from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import ReplayError, replay, replay_in
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
-from conclave.runs.widened_model import embed_state, with_own_bounds_raised
+from conclave.semantics.interpreter.growth import growing_variables, shape_of
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results import refutation
+from conclave.semantics.results.limits import LimitKind, describe_bounds
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.traces.replay import ReplayError, replay, replay_in
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
+from conclave.semantics.traces.widened_model import embed_state, with_own_bounds_raised
 
 ESCAPE_NOTE = "some run escapes from the loop of {}, but nothing in the model forces that"
 

@@ -13,14 +13,14 @@ from conclave.base.errors import ModelFault
 from conclave.checking.beyond.choices import chooses_among_growing, runs_out_of_choices
 from conclave.checking.beyond.linear_numbers import NotLinear, Validity, coefficients, linear
 from conclave.checking.beyond.stepper import Move, Stepper, Vertex
-from conclave.counterexamples.confirm import Observer
+from conclave.engines.counterexamples.confirm import Observer
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, starved_groups
 from conclave.language.data.types import BagType, Plain, Type
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.liveness.ltl.lasso_check import ObservedRun, starved_groups
-from conclave.runs.growth import numbers_in, numbers_of, shape_of, with_numbers
-from conclave.runs.pumping import parts_of
+from conclave.semantics.interpreter.growth import numbers_in, numbers_of, shape_of, with_numbers
+from conclave.semantics.traces.pumping import parts_of
 
 _MAX_EXECUTIONS = 24
 

@@ -24,7 +24,7 @@ from conclave.language.data.types import BagType, FifoType, MapType
 from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""

@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any, NoReturn
 
-from conclave.counterexamples import confirm
+from conclave.engines.counterexamples import confirm
 from conclave.language.data import data_types, types
 from conclave.language.data.lifted_bounds import Ceiling
-from conclave.runs import interpreter
+from conclave.semantics.interpreter import interpreter
 
 _BOOKKEEPERS = (confirm.__name__, interpreter.__name__)
 """The modules that may hash a plain value, to tell messages apart. A proof compares these itself."""

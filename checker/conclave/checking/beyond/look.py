@@ -20,17 +20,17 @@ from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
+from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import Size, open_sizes
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.property_selection import select_properties
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.step_properties import Refinement
-from conclave.runs.verdict import Run, Verdict
-from conclave.runs.widened_model import embed_state, has_within
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.step_properties import Refinement
+from conclave.semantics.traces.widened_model import embed_state, has_within
 
 _WORK = 20_000
 """The steps that the search may execute."""

@@ -10,13 +10,13 @@ from conclave.checking.beyond.induction import Repetition, is_fair, prove_repeti
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
+from conclave.engines.liveness.graph.step_names import parse_step_names
+from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of
-from conclave.liveness.graph.step_names import parse_step_names
-from conclave.liveness.horizon.obligations import ProgressObligation, progress_obligations
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
-from conclave.runs.absolute_counters import loop_growth
-from conclave.runs.growth import growth_between, shape_of
-from conclave.runs.random_loops import chooses_at_random
+from conclave.semantics.interpreter.growth import growth_between, shape_of
+from conclave.semantics.traces.absolute_counters import loop_growth
+from conclave.semantics.traces.random_loops import chooses_at_random
 
 _MANY_ROUNDS = 40
 """A loop that repeats so often without a proof makes the verdict unknown."""

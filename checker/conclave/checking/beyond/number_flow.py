@@ -15,13 +15,13 @@ from types import FunctionType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.lowering import lower
 from conclave.language.classes.bytecode import function_of
 from conclave.language.data.data_types import field_names, is_record_class
 from conclave.language.data.domains import Integer, Range, Record
 from conclave.language.data.lifted_bounds import range_size_name, slot_name
 from conclave.language.model import Model
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.lowering import lower
 
 _STORING = ("add", "append", "appendleft", "count", "discard", "extend", "insert", "remove", "send", "update")
 """The methods of collections and networks whose last argument is an element."""

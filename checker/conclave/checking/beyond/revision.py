@@ -11,10 +11,10 @@ from conclave.checking.beyond.errands import census_of
 from conclave.checking.beyond.scout import Scouts
 from conclave.checking.beyond.sending import report_on_copy, send_on_walks
 from conclave.checking.verdicts.unknown import remedy_for
-from conclave.runs.limits import LimitKind
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from conclave.base.channel import Channel
     from conclave.base.worker import Worker
     from conclave.checking.beyond.errands import Census, Sample, WalkReport
-    from conclave.runs.request import Request
+    from conclave.semantics.requests.request import Request
 
 Errand = TypeVar("Errand")
 Report = TypeVar("Report")

@@ -15,10 +15,10 @@ from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.widened_model import has_within
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted
@@ -97,9 +97,9 @@ def _take_first_walks(request: Request, sample: Sample) -> WalkReport:
 
 def _require_plain_source(request: Request) -> None:
     """End a scout that is ahead of the compiler, if that may refuse the model."""
-    from conclave.compiler.checks import may_interpret_first
-    from conclave.liveness.resolve import resolve_atoms
-    from conclave.runs.step_properties import EveryStep
+    from conclave.engines.liveness.resolve import resolve_atoms
+    from conclave.semantics.compiler.checks import may_interpret_first
+    from conclave.semantics.traces.step_properties import EveryStep
 
     model = request.model
     functions = [prop.function for prop in request.selection.states]

@@ -8,19 +8,19 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
-from conclave.counterexamples.confirm import Observer
+from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.data.sizes import Overflow, Size
 from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
-from conclave.runs.growth import outline_of, shape_of
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import replay
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.trace import Trace
-from conclave.runs.widened_model import embed_state
+from conclave.semantics.interpreter.growth import outline_of, shape_of
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.widened_model import embed_state
 
 LOOK_UP = 0.03
 """The work of using a known result, in executed steps."""

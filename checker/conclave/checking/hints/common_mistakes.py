@@ -10,9 +10,8 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
-from conclave.actors.last_tick import ends_at_last_tick
 from conclave.base.errors import Disabled, ModelFault
-from conclave.frontend.source import assignment_at, covers_line
+from conclave.engines.search.exploration import Exploration
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import CounterType, IntType, MapType, OptionalType, OutOfRange, RecordType, Type
 from conclave.language.diagnostics.source_positions import (
@@ -26,14 +25,15 @@ from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.scope_text import NO_FAULTS, describe_faults
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run
-from conclave.search.exploration import Exploration
+from conclave.semantics.frontend.source import assignment_at, covers_line
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import Trace
 from conclave.specs import election
+from conclave.systems.actors.last_tick import ends_at_last_tick
 
 _PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
@@ -83,7 +83,7 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
 def _nobody_leads(exploration: Exploration) -> bool:
     import numpy as np
 
-    from conclave.search.memory.state_graph import evaluate
+    from conclave.engines.search.memory.state_graph import evaluate
 
     search = exploration.search
     interpreter = Interpreter(exploration.model)

@@ -16,8 +16,8 @@ from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
 from conclave.language.party import party_argument
 from conclave.language.timeouts.budget import EarlyTimeouts
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Run
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Run
 
 NO_EFFECT = "no effect"
 """The kind of the warnings."""

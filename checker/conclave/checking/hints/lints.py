@@ -8,7 +8,7 @@ import ast
 from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.errors import ModelFault
-from conclave.frontend.source import source_of
+from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import functions_of, is_user_class, uses_in
 from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Among, Map
@@ -18,10 +18,10 @@ from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.scope_text import belongs_to_environment, early_timeouts_suffix
-from conclave.runs.verdict import RuleStatistics
-from conclave.search.exploration import Exploration
+from conclave.semantics.frontend.source import source_of
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.scope_text import belongs_to_environment, early_timeouts_suffix
+from conclave.semantics.results.verdict import RuleStatistics
 
 _FOLLOWER_PROPERTIES = {"agreement", "no stuck state", "recovery", "no dead end"}
 """Properties that are violated or vacuous if no node follows the leader."""

@@ -7,11 +7,11 @@ from typing import Any
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.language.election import Election
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 _EXCUSED = ("agreement", "no stuck state", "termination", "recovery", "no dead end")
 """The properties that demand nothing while ``can_elect`` is false."""

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
-from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
+from conclave.semantics.results.verdict import Outcome, Run
 from conclave.specs.election import elected
 
 _RECOVERY = "recovery"

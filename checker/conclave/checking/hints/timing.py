@@ -7,7 +7,6 @@ from dataclasses import replace
 from types import FunctionType
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.source import source_of
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.bytecode import reachable_functions
 from conclave.language.classes.referenced_names import reachable_names
@@ -15,10 +14,11 @@ from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import bound_timers
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and, join_with_or
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.frontend.source import source_of
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 _IN_TRANSIT = frozenset(("count", "between"))
 """The methods of a network that tell what is in transit."""

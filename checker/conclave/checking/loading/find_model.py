@@ -15,7 +15,6 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from conclave.actors.actor import Actor
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.is_file import is_file
@@ -31,6 +30,7 @@ from conclave.checking.loading.sibling_modules import (
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import abstractions_of
+from conclave.systems.actors.actor import Actor
 
 _sources: dict[str, dict[Path, bytes | None]] = {}
 """For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
@@ -141,7 +141,7 @@ def _actors_in(module: ModuleType) -> list[type[Model]]:
     classes = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
     if not classes:
         return []
-    from conclave.actors.build import models_of
+    from conclave.systems.actors.build import models_of
 
     return models_of(tuple(dict.fromkeys(classes)))
 

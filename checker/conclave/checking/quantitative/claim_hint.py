@@ -1,10 +1,10 @@
 """The note that names the claim "with probability 1" if a counterexample may be mere bad luck."""
 
 from conclave.language.election import AllBut, Election
-from conclave.runs.election_properties import MAY_BE_ALMOST_SURE, unclaimed_properties
-from conclave.runs.random_loops import random_rules_in_loop
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Run
+from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE, unclaimed_properties
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.random_loops import random_rules_in_loop
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 def probability_claim_hint(result: Run) -> str:

@@ -11,16 +11,16 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import ModelFault
-from conclave.counterexamples.confirm import Observer
+from conclave.engines.counterexamples.confirm import Observer
+from conclave.engines.liveness.costs import bounds as engine
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.run_graph import RunGraph, weigh_transitions
 from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, atom
 from conclave.language.model import Model, State
-from conclave.liveness.costs import bounds as engine
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.run_graph import RunGraph, weigh_transitions
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import COST_KINDS, Bound, Cost
+from conclave.semantics.results.verdict import COST_KINDS, Bound, Cost
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
 
 LARGE_GRAPH = 200_000
 """With more transitions than this, the run shown for the fewest messages may contain needless steps."""

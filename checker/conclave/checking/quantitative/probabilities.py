@@ -17,32 +17,32 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
 from conclave.checking.verdicts.temporal import valuation_of
+from conclave.engines.liveness.graph import lasso
+from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.graph.step_names import parse_step_names
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.probability.almost_sure import TrapSearch
+from conclave.engines.probability.mdp import build_mdp
+from conclave.engines.probability.queries import ReachabilityQuery
+from conclave.engines.probability.umb import umb_archive
+from conclave.engines.probability.values import MdpSolver
 from conclave.language.election import Election
 from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import OR, Atom, Formula, atom
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import RuleKind, Timing
-from conclave.liveness.graph import lasso
-from conclave.liveness.graph.csr import BoolArray
-from conclave.liveness.graph.step_names import parse_step_names
-from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph
-from conclave.probability.almost_sure import TrapSearch
-from conclave.probability.mdp import build_mdp
-from conclave.probability.queries import ReachabilityQuery
-from conclave.probability.umb import umb_archive
-from conclave.probability.values import MdpSolver
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.election_properties import MAY_BE_ALMOST_SURE
-from conclave.runs.limits import describe_bounds
-from conclave.runs.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
-from conclave.runs.progress import Progress
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.trace import Trace
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
+from conclave.semantics.results.limits import describe_bounds
+from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import elected
-from conclave.transitions.system import TransitionSystem
 
 _AGREED_ALMOST_SURELY = (
     "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"

@@ -19,11 +19,11 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.language.tables import NumberedType
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import rule_signature, trace_step
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import DeferredChanges, Trace, TraceStep
-from conclave.runs.trace_text import step_name
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.replay import rule_signature, trace_step
+from conclave.semantics.traces.trace import DeferredChanges, Trace, TraceStep
+from conclave.semantics.traces.trace_text import step_name
 
 _MESSAGE = 2
 """The place of the message among the arguments of a rule on messages."""

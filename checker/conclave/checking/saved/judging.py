@@ -5,18 +5,18 @@ from dataclasses import replace
 
 from conclave.base.errors import ModelFault
 from conclave.checking.verdicts import temporal
-from conclave.counterexamples.confirm import Observer, premise_of, reachability_goal, shortest_bad_prefix
+from conclave.engines.counterexamples.confirm import Observer, premise_of, reachability_goal, shortest_bad_prefix
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Implies, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.engine_names import REPLAY
-from conclave.runs.growth import closes_loop
-from conclave.runs.property_selection import select_properties
-from conclave.runs.random_loops import needs_trap
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.interpreter.growth import closes_loop
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import needs_trap
+from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.trace import Trace
 
 _MAX_STATES = 300
 """So many states after the end of a run are searched for a goal that has to stay reachable."""

@@ -16,19 +16,19 @@ from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, W
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.sizes import INFINITE_SIZE, Overflow, resized
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.absolute_counters import absolute_model, normalized_steps
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import replay
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.absolute_counters import absolute_model, normalized_steps
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
 
 _PROOF_WORK = 200_000
 """The steps for the proof that a loop beyond the horizon repeats."""
@@ -63,7 +63,7 @@ def _replay(model: Model, saved: SavedRun, is_bounded: bool) -> Replayed:
     may_be_apart = followed.is_cut_off or followed.trace.loop_start is not None
     if model.counting and model.parameters.get("crashes") and may_be_apart:
         # The counters of a crashed node fall behind. The compiler proves which of them nothing reads.
-        from conclave.compiler.compile import compile_model
+        from conclave.semantics.compiler.compile import compile_model
 
         result = _within_bounds(saved, compile_model(model, list(selection.states)).model)
     if result.verdict is None and not is_bounded and (saved.beyond or result.followed.is_cut_off):

@@ -13,10 +13,10 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.parameter_text import parse_parameters, shown_parameters
 from conclave.language.rules import Timing
 from conclave.language.tables import NumberedType
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import TraceStep
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import TraceStep
 
 _FORMAT = "conclave run 1"
 _MODEL_FILE = re.compile(r"\.py(:[^/]*)?$")

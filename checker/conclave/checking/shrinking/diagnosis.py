@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from conclave.language.model import Model
-from conclave.runs.verdict import Verdict
+from conclave.semantics.results.verdict import Verdict
 
 
 def keeps_its_length(verdict: Verdict) -> bool:
@@ -36,7 +36,7 @@ class Diagnosis:
         assert trace is not None
         causes = [text for text in (verdict.why or self.contrast, self.hint) if text]
         if not causes and trace.loop_start not in (None, len(trace)):
-            from conclave.counterexamples.why_temporal import explain_fair_loop  # it imports NumPy
+            from conclave.engines.counterexamples.why_temporal import explain_fair_loop  # it imports NumPy
 
             causes.append(explain_fair_loop(trace))
 

@@ -2,12 +2,12 @@
 
 from conclave.checking.hints.timing import guard_reads_network
 from conclave.checking.shrinking.variants import Variant, VariantSearch
-from conclave.counterexamples.confirm import rules_owed_by_strong_fairness
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:

@@ -10,9 +10,9 @@ from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import RuleKind
-from conclave.runs.property_selection import select_properties
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.trace import Trace
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.traces.trace import Trace
 
 _ENDLESS = sys.maxsize
 """The count of a fault in a loop."""

@@ -16,11 +16,11 @@ from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
 from conclave.checking.shrinking.timing_hints import describe_early_timeouts
 from conclave.checking.shrinking.variants import Variant, VariantSearch
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.property_selection import select_properties
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import Trace
 
 _WORK = 12_000
 """The steps that one attempt at deleting may execute."""

@@ -4,12 +4,12 @@ from conclave.base.numerals import plural
 from conclave.checking.hints.timing import is_users
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variants import Variant, VariantSearch
-from conclave.counterexamples.confirm import Observer
+from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.rules import Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import join_with_or
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace_text import join_with_or
 
 
 def describe_early_timeouts(verdict: Verdict, search: VariantSearch) -> str:

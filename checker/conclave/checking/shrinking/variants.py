@@ -9,15 +9,15 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import dispatch
-from conclave.counterexamples.confirm import strongly_fair
+from conclave.engines.counterexamples.confirm import strongly_fair
 from conclave.language.model import Model
-from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.memory_limit import default_memory
-from conclave.runs.request import Request
-from conclave.runs.simulation_options import RUNS
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Verdict
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import RUNS
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_SEARCHES = 8
 _MAX_STATES = 200_000

@@ -18,22 +18,22 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.checking.sizes.own_limits import is_limited
 from conclave.checking.verdicts.unknown import SMALLER
-from conclave.frontend.source import source_of
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE
 from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.rules import RuleKind, Timing
-from conclave.runs.forecast import Forecast
-from conclave.runs.progress import Progress
-from conclave.runs.pumping import Increase, Pump, parts_of
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import join_with_or
+from conclave.semantics.frontend.source import source_of
+from conclave.semantics.requests.forecast import Forecast
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.traces.pumping import Increase, Pump, parts_of
+from conclave.semantics.traces.trace_text import join_with_or
 
 if TYPE_CHECKING:
-    from conclave.search.exploration import Exploration
+    from conclave.engines.search.exploration import Exploration
 
 ELEMENT_PREFIX = "an element of "
 _USE_COUNTER_FOR = (

@@ -11,7 +11,7 @@ from typing import Any
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.model import Model, State
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 _MAX_STATES = 24
 _HUGE_NUMBER = 10**9

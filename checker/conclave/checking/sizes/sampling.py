@@ -9,14 +9,14 @@ from random import Random
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.compiler.checks import may_interpret_first
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import INITIAL_SIZE, INTERPRETER_CAPACITY, Overflow, open_sizes, resized
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.swarm import random_run
+from conclave.semantics.compiler.checks import may_interpret_first
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
 
 _RUNS = 6
 _RUN_LENGTH = 80

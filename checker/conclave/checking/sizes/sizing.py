@@ -19,7 +19,6 @@ from conclave.checking.engine import engines
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import with_room_for_nodes, with_sampled_sizes
 from conclave.checking.verdicts.unknown import stop_with_remedy
-from conclave.frontend.source import body_of, node_position
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.sizes import (
     INFINITE_SIZE,
@@ -36,11 +35,12 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import BDD, EXPLORER, POR
-from conclave.runs.pumping import find_pump
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.frontend.source import body_of, node_position
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import BDD, EXPLORER, POR
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.pumping import find_pump
 
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
@@ -178,7 +178,7 @@ class _SizeSearch:
         # A search that resumes needs the sizes with which its states were written.
         directory = self._request.options.get("checkpoint")
         if directory:
-            from conclave.search.persistence import checkpoint_sizes
+            from conclave.engines.search.persistence import checkpoint_sizes
 
             kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in _values(model)}
             if kept:
@@ -314,7 +314,7 @@ class _SizeSearch:
 
     def _with_violations(self, result: Run) -> Run:
         """Add the violations found by earlier searches, and the sizes if they sufficed."""
-        from conclave.runs.replay import replay_in
+        from conclave.semantics.traces.replay import replay_in
 
         def restore(verdict: Verdict) -> Verdict:
             earlier = self._violated.get(verdict.property)

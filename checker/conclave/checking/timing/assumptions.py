@@ -11,11 +11,11 @@ from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.expansion import DUE
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Method
-from conclave.runs.trace_text import join_with_and, join_with_or
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; leave early_timeouts=0 out to drop that"
 

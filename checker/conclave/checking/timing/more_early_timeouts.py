@@ -14,11 +14,11 @@ from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
-from conclave.runs.engine_names import EVERY_N, EXPLORER, SIMULATE
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Method
-from conclave.runs.simulation_options import RUNS
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import RUNS
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 FALLBACK_BUDGET = 3
 """The early timeouts that are covered if any number is too many: each of three nodes may time out once."""

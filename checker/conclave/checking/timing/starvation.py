@@ -1,10 +1,10 @@
-"""Withholds the temporal verdicts that a starved timeout puts in doubt; see ``runs/starved_timeouts.py``."""
+"""Withholds the verdicts that a starved timeout puts in doubt; see ``semantics/traces/starved_timeouts.py``."""
 
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.runs.starved_timeouts import describe_starvation
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 
 def without_starving_loops(result: Run) -> Run:

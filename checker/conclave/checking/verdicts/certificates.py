@@ -13,12 +13,12 @@ from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Property
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
-    from conclave.smt.certificate import CertificateSubject
-    from conclave.smt.goal import SafetyGoal, SymbolicResult
+    from conclave.engines.smt.certificate import CertificateSubject
+    from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
 
 CertificateWriter = Callable[["CertificateSubject"], str]
 
@@ -34,7 +34,7 @@ def write_certificate(
     name: the name under which the model can be loaded.
     goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
     """
-    from conclave.smt.certificate import certificate
+    from conclave.engines.smt.certificate import certificate
 
     if result.outcome is not Outcome.HOLDS:
         return f"no certificate is written: {prop.name} is not proved"
@@ -47,7 +47,7 @@ def write_certificate(
 
 def subject_with_sizes(name: str, model: Model, property_name: str) -> CertificateSubject:
     """Return the subject of a certificate about one configuration."""
-    from conclave.smt.certificate import CertificateSubject
+    from conclave.engines.smt.certificate import CertificateSubject
 
     settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
     settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in size_overrides(model).items())
@@ -63,8 +63,8 @@ def write_every_n_certificate(
     path: Path, request: Request, verdict: Verdict, render: CertificateWriter
 ) -> tuple[Verdict, str]:
     """Write the certificate of an every-n proof. Return the updated verdict and a note for the user."""
-    from conclave.smt.certificate import CertificateSubject
-    from conclave.smt.smtlib import NotSmtLib
+    from conclave.engines.smt.certificate import CertificateSubject
+    from conclave.engines.smt.smtlib import NotSmtLib
 
     settings = (f"{name}={value}" for name, value in parameters_except_n(request.model).items())
     try:

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from conclave.runs.scope_text import Method
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def with_credits(result: Run) -> Run:

@@ -2,9 +2,10 @@
 
 It is also withheld if no run shows the property, since all fair runs end at the horizon too early.
 
-The state graph yields candidates: states from which the goal may be unreachable (``liveness/horizon/no_progress.py``).
-Random walks continue beyond the horizon with wider bounds (``runs/widened_model.py``). A walk that reaches a goal
-clears the candidate and its ancestors. If no walk does, the property is neither proved nor refuted: it is unknown.
+The state graph yields candidates: states from which the goal may be unreachable
+(``engines/liveness/horizon/no_progress.py``). Random walks continue beyond the horizon with wider bounds
+(``semantics/traces/widened_model.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
+does, the property is neither proved nor refuted: it is unknown.
 """
 
 from collections.abc import Iterator, Sequence
@@ -16,11 +17,18 @@ from typing import Any
 
 import numpy as np
 
-from conclave.actors.last_tick import ends_at_last_tick
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
-from conclave.counterexamples.confirm import atom_function
+from conclave.engines.counterexamples.confirm import atom_function
+from conclave.engines.liveness.decide import TemporalChecker
+from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.graph.step_names import parse_step_names
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
+from conclave.engines.liveness.horizon.no_progress import NoProgressCandidates
+from conclave.engines.liveness.horizon.obligations import progress_obligations
+from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import (
     FALSE,
     Always,
@@ -39,18 +47,11 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.liveness.decide import TemporalChecker
-from conclave.liveness.graph.csr import BoolArray
-from conclave.liveness.graph.step_names import parse_step_names
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
-from conclave.liveness.horizon.no_progress import NoProgressCandidates
-from conclave.liveness.horizon.obligations import progress_obligations
-from conclave.liveness.run_graph import RunGraph, check_growing
-from conclave.runs.replay import replay
-from conclave.runs.scope_text import NO_FAULTS, describe_faults
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from conclave.systems.actors.last_tick import ends_at_last_tick
 
 MAX_CANDIDATES = 60
 MAX_WEAK_CANDIDATES = 12

@@ -14,24 +14,24 @@ from functools import partial
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
-from conclave.counterexamples.reordering import reorder_trace
+from conclave.engines.counterexamples.reordering import reorder_trace
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.engine_names import REPLAY
-from conclave.runs.interpreter import StepOutcome
-from conclave.runs.property_selection import select_properties
-from conclave.runs.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
-from conclave.runs.refutation import describe_violation as why_refuted
-from conclave.runs.refutation import holds_at_end
-from conclave.runs.replay import ReplayError
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.interpreter.interpreter import StepOutcome
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.refutation import describe_violation as why_refuted
+from conclave.semantics.results.refutation import holds_at_end
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
+from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C."""
@@ -193,7 +193,7 @@ def _with_shown_reason(
 
 
 def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verdict:
-    from conclave.counterexamples.false_parts.finding import with_false_parts
+    from conclave.engines.counterexamples.false_parts.finding import with_false_parts
 
     return with_false_parts(verdict, next((prop for prop in properties if prop.name == verdict.property), None))
 
@@ -226,7 +226,7 @@ def _add_explanation(
         if own is not None:
             return replace(verdict, why="" if needless else own)
 
-    from conclave.counterexamples.why_violated import explain_violation
+    from conclave.engines.counterexamples.why_violated import explain_violation
 
     explanation, trace = explain_violation(verdict.trace, target, model, cache, needless)
     return replace(verdict, why=explanation, trace=trace)
@@ -261,7 +261,7 @@ def _violates(prop: Property, trace: Trace) -> bool:
 
 
 def _is_counterexample(formula: Formula, trace: Trace) -> bool:
-    from conclave.counterexamples.confirm import confirm_lasso
+    from conclave.engines.counterexamples.confirm import confirm_lasso
 
     check_deadlines()
     with suppress(ReplayError):

@@ -7,16 +7,16 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.checking.verdicts.unknown import SMALLER, WILL_NOT_FIT, remedy_for
+from conclave.engines.search.exploration import Exploration
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
-from conclave.runs.verdict import (
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
+from conclave.semantics.results.verdict import (
     SEARCH_ON,
     STOPPED_AT_ERROR,
     Outcome,
@@ -28,8 +28,8 @@ from conclave.runs.verdict import (
     VerdictBuilder,
     never_enabled_rules,
 )
-from conclave.search.exploration import Exploration
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.transitions.system import TransitionSystem
 
 _HORIZON_RULES = slice(-len(HORIZONS), None)
 """Where the tables of a search count the pseudo-rules that mark the horizon. Only a system with a horizon has them."""
@@ -121,7 +121,7 @@ def violation_verdict(exploration: Exploration, k: int) -> Verdict:
 
 def stop_reason(exploration: Exploration) -> Stop | None:
     """Return why an exploration is incomplete and how to continue, or None if it is complete."""
-    from conclave.search.search import SearchStatus
+    from conclave.engines.search.search import SearchStatus
 
     search = exploration.search
     if search.status is SearchStatus.DONE:
@@ -218,7 +218,7 @@ def _horizon_suffix(exploration: Exploration) -> str:
 
 def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stopped: Stop | None) -> Verdict:
     """Return the verdict on model errors. Its trace ends with the first failing step of the state that failed."""
-    from conclave.search.search import SearchStatus
+    from conclave.engines.search.search import SearchStatus
 
     if exploration.search.status is not SearchStatus.MODEL_ERROR:
         if stopped:

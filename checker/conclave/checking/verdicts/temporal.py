@@ -8,7 +8,7 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.timing.starvation import starved
-from conclave.counterexamples.confirm import (
+from conclave.engines.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,
     confirm_lasso,
@@ -16,23 +16,28 @@ from conclave.counterexamples.confirm import (
     shortest_bad_prefix,
     shrink_to_bad_prefix,
 )
-from conclave.counterexamples.why_temporal import describe_true, explain_bad_prefix, explain_dead_end, explain_lasso
+from conclave.engines.counterexamples.why_temporal import (
+    describe_true,
+    explain_bad_prefix,
+    explain_dead_end,
+    explain_lasso,
+)
+from conclave.engines.liveness.decide import TemporalResult
+from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.language.timeouts.expansion import is_timed
-from conclave.liveness.decide import TemporalResult
-from conclave.liveness.graph.valuation import Valuation, initially_met_goal
-from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph, check_growing
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.starved_timeouts import none_starves
-from conclave.runs.step_wording import BY_NUMBER, StepWording
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
+from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.starved_timeouts import none_starves
+from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 _STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
 """The result of the search for a starved timeout, which all properties of a graph share."""
@@ -109,11 +114,11 @@ def _decide_almost_surely(
     if not needs_trap(prop, _replay_result(runs, formula, violation)):
         return violation
     if runs.exploration.is_reduced:
-        from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
+        from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 
         raise NeedsFullGraph
 
-    from conclave.probability.almost_sure import TrapSearch
+    from conclave.engines.probability.almost_sure import TrapSearch
 
     search = TrapSearch(runs, formula, valuation_of(runs, formula))
     if not search.traps.any():

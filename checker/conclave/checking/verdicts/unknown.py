@@ -6,9 +6,9 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
-from conclave.runs.memory_limit import memory_remedy
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run, Stop, VerdictBuilder
+from conclave.semantics.requests.memory_limit import memory_remedy
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run, Stop, VerdictBuilder
 
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"

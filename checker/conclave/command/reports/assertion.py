@@ -4,15 +4,15 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from conclave.checking.verdicts.simplification import simplify_traces
-from conclave.reports.failed_proof import failed_proof_text
-from conclave.reports.false_parts import false_part_lines
-from conclave.reports.sequence.text import diagram_text
-from conclave.reports.text import trace_text
-from conclave.reports.timeline.text import timeline_text
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.result import SuiteResult
+from conclave.command.reports.failed_proof import failed_proof_text
+from conclave.command.reports.false_parts import false_part_lines
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.command.reports.text import trace_text
+from conclave.command.reports.timeline.text import timeline_text
+from conclave.regression.suites.result import SuiteResult
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace import Trace
 
 WIDTH = 100
 

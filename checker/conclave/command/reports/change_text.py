@@ -7,14 +7,14 @@ from enum import Enum, auto
 from textwrap import indent
 
 from conclave.base.numerals import agreeing, plural
-from conclave.comparing.changed_models import NotCompared
-from conclave.comparing.difference import DistinguishingRun, EnterTree, VersionChange
-from conclave.reports.outputs.summary import code_block
-from conclave.reports.sequence.text import diagram_text
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import format_step, join_with_and
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.command.reports.outputs.summary import code_block
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.regression.comparing.changed_models import NotCompared
+from conclave.regression.comparing.difference import DistinguishingRun, EnterTree, VersionChange
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import format_step, join_with_and
 
 WIDTH = 100
 _STEPS = 12

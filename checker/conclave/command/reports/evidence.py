@@ -3,22 +3,22 @@
 from functools import partial
 
 from conclave.base.numerals import in_units
-from conclave.reports.failed_proof import failed_proof_markup
-from conclave.reports.false_parts import false_parts_markup
-from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
-from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
-from conclave.reports.page import paragraph
-from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
-from conclave.reports.sequence.svg import draw_sequence
-from conclave.reports.standalone.standalone_page import EmbeddedExplorer
-from conclave.reports.text import probability_rows, trace_text
-from conclave.reports.timeline.page import timeline_player
-from conclave.reports.trace_data import trace_data
-from conclave.runs.probabilistic_results import Chances, Distribution, format_percent, format_rounded
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.command.reports.failed_proof import failed_proof_markup
+from conclave.command.reports.false_parts import false_parts_markup
+from conclave.command.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
+from conclave.command.reports.markup import EMPTY, Markup, element, embedded_json, join
+from conclave.command.reports.page import paragraph
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
+from conclave.command.reports.sequence.svg import draw_sequence
+from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
+from conclave.command.reports.text import probability_rows, trace_text
+from conclave.command.reports.timeline.page import timeline_player
+from conclave.command.reports.trace_data import trace_data
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
 
 _MIN_FOLDED_STEPS = 2
 _AUTO_FOLD_STEPS = 16

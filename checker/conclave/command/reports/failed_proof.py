@@ -4,10 +4,10 @@ import textwrap
 from collections.abc import Iterator
 
 from conclave.base.numerals import plural
-from conclave.reports.markup import Markup, element, join
-from conclave.reports.page import paragraph
-from conclave.runs.failed_proof import FailedProof, InductionStep, Rows
-from conclave.runs.trace_text import format_position, printable
+from conclave.command.reports.markup import Markup, element, join
+from conclave.command.reports.page import paragraph
+from conclave.semantics.results.failed_proof import FailedProof, InductionStep, Rows
+from conclave.semantics.traces.trace_text import format_position, printable
 
 INDENT = "    "
 

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from conclave.base.numerals import plural
-from conclave.reports.markup import EMPTY, Markup, element
-from conclave.runs.condition import Condition, NamedValues
-from conclave.runs.trace_text import format_position, printable
+from conclave.command.reports.markup import EMPTY, Markup, element
+from conclave.semantics.results.condition import Condition, NamedValues
+from conclave.semantics.traces.trace_text import format_position, printable
 
 _MAX_LINES = 24
 """A longer text loses its deepest levels."""

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple
 
-from conclave.reports.evidence import evidence_body, outcome_badge
-from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
-from conclave.reports.page import html_page, paragraph, slug, warning_boxes
-from conclave.reports.run_page import statistics_section
-from conclave.runs.verdict import Outcome, Run
-from conclave.tolerance.rows import FaultRow, FaultTable
+from conclave.command.reports.evidence import evidence_body, outcome_badge
+from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
+from conclave.command.reports.page import html_page, paragraph, slug, warning_boxes
+from conclave.command.reports.run_page import statistics_section
+from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.semantics.results.verdict import Outcome, Run
 
 EVIDENCE = "evidence"
 """The key of a row's ``Evidence`` in ``FaultRow.rendered``."""

@@ -11,12 +11,12 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind, Timing
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
-from conclave.runs.parties import is_party_of, is_same_party, node_type, parties
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import node_name, short_node_name
+from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import node_name, short_node_name
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""

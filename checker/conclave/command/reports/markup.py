@@ -12,7 +12,7 @@ from functools import cache
 from importlib.resources import files
 from pathlib import Path
 
-from conclave.runs.trace_text import printable
+from conclave.semantics.traces.trace_text import printable
 
 _FILE_SUFFIX = re.compile(r"\.(?:py|toml|smt2)\b")
 _PATH_START = re.compile(r"(?<![\w./<])/")
@@ -92,7 +92,7 @@ def svg_image(width: float, height: float, class_: str, styles: Sequence[str], *
 @cache
 def resource(*names: str) -> str:
     """Return style sheets or scripts, such as ``page.css``, with indentation stripped to keep pages small."""
-    texts = (files("conclave.reports").joinpath(name).read_text(encoding="utf-8") for name in names)
+    texts = (files("conclave.command.reports").joinpath(name).read_text(encoding="utf-8") for name in names)
     return "".join(f"{line.strip()}\n" for text in texts for line in text.splitlines())
 
 

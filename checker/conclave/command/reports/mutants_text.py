@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from conclave.base.numerals import agreeing, plural
-from conclave.comparing.mutation_testing import MutantResult, MutantStatus
+from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus
 
 
 def mutants_text(mutants: Sequence[MutantResult]) -> str:

@@ -7,14 +7,14 @@ therefore embedded as images and always use the light theme.
 import base64
 from collections.abc import Sequence
 
-from conclave.reports.evidence import outcome_badge, probability_section, trace_caption
-from conclave.reports.false_parts import false_parts_markup
-from conclave.reports.markup import EMPTY, Markup, element, join, resource
-from conclave.reports.page import paragraph, warning_boxes
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.text import trace_text
-from conclave.runs.display_hooks import picture_renderers, text_renderers
-from conclave.runs.verdict import Run, Verdict
+from conclave.command.reports.evidence import outcome_badge, probability_section, trace_caption
+from conclave.command.reports.false_parts import false_parts_markup
+from conclave.command.reports.markup import EMPTY, Markup, element, join, resource
+from conclave.command.reports.page import paragraph, warning_boxes
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.text import trace_text
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.display_hooks import picture_renderers, text_renderers
 
 
 def run_html(run: Run) -> str:

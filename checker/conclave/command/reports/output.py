@@ -1,8 +1,8 @@
 """The registry of output formats, and their input for suites: one row of results per configuration.
 
 Each format adds an option to ``conclave run``, ``conclave check`` or both. A format is a module in
-``conclave/reports/outputs`` that defines ``OUTPUT``. These modules are loaded at every start, so they defer slow
-imports.
+``conclave/command/reports/outputs`` that defines ``OUTPUT``. These modules are loaded at every start, so they defer
+slow imports.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -16,7 +16,7 @@ from conclave.base.errors import Position
 from conclave.base.numerals import plural
 from conclave.language.diagnostics.source_positions import class_position, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 class RowDifference(NamedTuple):
@@ -134,7 +134,7 @@ class OutputFormat:
 
 @cache
 def output_formats() -> tuple[OutputFormat, ...]:
-    from conclave.reports import outputs as package
+    from conclave.command.reports import outputs as package
 
     modules = [import_module(f"{package.__name__}.{module.name}") for module in iter_modules(package.__path__)]
     return tuple(module.OUTPUT for module in modules)

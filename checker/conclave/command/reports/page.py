@@ -5,9 +5,9 @@ import hashlib
 import re
 from collections.abc import Sequence
 
+from conclave.command.reports.markup import EMPTY, Markup, element, join, resource, without_absolute_paths
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.reports.markup import EMPTY, Markup, element, join, resource, without_absolute_paths
-from conclave.runs.trace_text import format_position
+from conclave.semantics.traces.trace_text import format_position
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
 _MAX_SLUG_LENGTH = 60

@@ -6,19 +6,19 @@ from itertools import groupby
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
+from conclave.command.reports.evidence import evidence_body, outcome_badge, probability_section, property_chip
+from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
+from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
+from conclave.command.reports.page import html_page, paragraph, slug, warning_boxes
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
+from conclave.command.reports.text import describe_cost
 from conclave.language.diagnostics.source_positions import is_conclave_file
-from conclave.reports.evidence import evidence_body, outcome_badge, probability_section, property_chip
-from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
-from conclave.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
-from conclave.reports.page import html_page, paragraph, slug, warning_boxes
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
-from conclave.reports.text import describe_cost
-from conclave.runs.coverage import UnreachedLines
-from conclave.runs.scope_text import absent_faults
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import doc_summary, format_position
-from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict
+from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.results.scope_text import absent_faults
+from conclave.semantics.results.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import doc_summary, format_position
 
 _SCRIPTS = ("player.js", "timeline/timeline.js", "report.js")
 _STYLE = "timeline/timeline.css"

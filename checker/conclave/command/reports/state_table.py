@@ -13,9 +13,9 @@ from typing import Any
 from conclave.language.data.types import BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
-from conclave.runs.parties import node_type
-from conclave.runs.trace_text import budget_names, format_variable, printable, short_node_name
-from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.trace_text import budget_names, format_variable, printable, short_node_name
+from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 _MAX_COLUMNS = 12
 """A map with more keys is shown in a single cell."""

@@ -4,14 +4,15 @@ import textwrap
 from collections.abc import Iterator
 from decimal import ROUND_CEILING
 
+from conclave.command.reports.flow import describe_fold, partition_spans, partition_variables
+from conclave.command.reports.timeline.text import timeline_text
 from conclave.language.rules import Timing
-from conclave.reports.flow import describe_fold, partition_spans, partition_variables
-from conclave.reports.timeline.text import timeline_text
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import (
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
+from conclave.semantics.results.verdict import Bound, Cost
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import (
     budget_names,
     describe_irrelevant_steps,
     describe_loop,
@@ -22,7 +23,6 @@ from conclave.runs.trace_text import (
     partition_sides,
     printable,
 )
-from conclave.runs.verdict import Bound, Cost
 
 MAX_DIGITS = 15
 """Longer numbers are rounded."""

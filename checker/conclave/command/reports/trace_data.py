@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from conclave.reports.flow import MessageFlow
-from conclave.reports.sequence.frame import arrow_tooltip
-from conclave.reports.state_table import StateTable
-from conclave.runs.arrows import Arrow
-from conclave.runs.executed_lines import LineTracer, MethodSource
-from conclave.runs.trace import TraceStep
-from conclave.runs.trace_text import (
+from conclave.command.reports.flow import MessageFlow
+from conclave.command.reports.sequence.frame import arrow_tooltip
+from conclave.command.reports.state_table import StateTable
+from conclave.semantics.traces.arrows import Arrow
+from conclave.semantics.traces.executed_lines import LineTracer, MethodSource
+from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.traces.trace_text import (
     describe_loop,
     doc_summary,
     format_content,

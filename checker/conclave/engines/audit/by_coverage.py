@@ -7,22 +7,22 @@ from math import gcd
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.audit.comparison import StateComparison, time_budget, value_of
-from conclave.audit.random_runs import RandomRunAudit
+from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
+from conclave.engines.audit.random_runs import RandomRunAudit
+from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.native.kernels.structs import PER_CHECK
-from conclave.native.predicates import ERROR_BIT
-from conclave.native.probes import Sample
-from conclave.native.successors import successors
-from conclave.runs.coverage import UnreachedLines
-from conclave.runs.interpreter import instance_arguments
-from conclave.runs.subject import subject_of
-from conclave.search.exploration import Exploration
-from conclave.transitions.execution_log import RuleExecution
-from conclave.transitions.system import CellState, LabelBlock, Predicate
+from conclave.semantics.interpreter.interpreter import instance_arguments
+from conclave.semantics.native.kernels.structs import PER_CHECK
+from conclave.semantics.native.predicates import ERROR_BIT
+from conclave.semantics.native.probes import Sample
+from conclave.semantics.native.successors import successors
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.transitions.execution_log import RuleExecution
+from conclave.semantics.transitions.system import CellState, LabelBlock, Predicate
 
 Words = NDArray[np.uint64]
 
@@ -53,7 +53,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     if is_resumed or exploration.system.reduction or not is_user_class(type(exploration.model)):
         return ()
 
-    from conclave.audit.unreached import unreached_lines
+    from conclave.engines.audit.unreached import unreached_lines
 
     taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
     return unreached_lines(exploration.system, {node for branches in taken for node, _ in branches})

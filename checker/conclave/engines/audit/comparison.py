@@ -3,14 +3,14 @@
 import time
 from collections.abc import Callable, Iterable, Mapping
 
-from conclave.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
 from conclave.base.errors import Beyond, ModelFault
 from conclave.base.thresholds import threshold
+from conclave.engines.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.system import CellState, Predicate, TransitionSystem
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
 
 _MIN_SECONDS = 0.004
 _TIME_FRACTION = 0.01

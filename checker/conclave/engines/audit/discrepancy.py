@@ -11,7 +11,6 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Beyond, ConclaveError, ModelFault, Position
-from conclave.frontend import core
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -21,10 +20,11 @@ from conclave.language.diagnostics.source_positions import (
 )
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.execution_log import ExecutionLog, Reached, ReachedCall
-from conclave.transitions.system import CellState, Predicate, TransitionSystem
+from conclave.semantics.frontend import core
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.execution_log import ExecutionLog, Reached, ReachedCall
+from conclave.semantics.transitions.system import CellState, Predicate, TransitionSystem
 
 _MAX_STATE_CHARACTERS = 600
 

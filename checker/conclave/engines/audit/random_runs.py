@@ -6,18 +6,18 @@ from functools import lru_cache, partial
 from itertools import islice
 from random import Random
 
-from conclave.audit.comparison import StateComparison, time_budget, value_of
-from conclave.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
+from conclave.engines.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.language.data.sizes import Overflow, with_large_sizes
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Argument, Step
-from conclave.runs.interpreter import Interpreter, StepOutcome, instance_arguments
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.swarm import random_run
-from conclave.transitions.evaluate_expr import apply_updates, evaluate
-from conclave.transitions.system import CellState, Instance, TransitionSystem
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome, instance_arguments
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.transitions.evaluate_expr import apply_updates, evaluate
+from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
 
 _MIN_SECONDS = 0.025
 _MAX_RUN_LENGTH = 200

@@ -11,13 +11,13 @@ from functools import cached_property
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.branches import BranchFinder
-from conclave.frontend import core
-from conclave.frontend.lowering import lower
 from conclave.language.classes.bytecode import functions_of, is_environment_class
 from conclave.language.classes.referenced_names import reachable_names
-from conclave.runs.coverage import UnreachedLines
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.branches import BranchFinder
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.transitions.system import TransitionSystem
 
 _SIZE_NAMES = frozenset({"n", "Node"})
 """The number of nodes and their domain. Nearly every condition depends on them, so they count as no switch."""

@@ -9,8 +9,8 @@ from typing import Any
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
-from conclave.bdd.variables import Unsupported
-from conclave.transitions.expr import Expr, Op, Sort
+from conclave.engines.bdd.variables import Unsupported
+from conclave.semantics.transitions.expr import Expr, Op, Sort
 
 _BITWISE = {Op.BITAND: and_, Op.BITOR: or_, Op.BITXOR: xor}
 _BY_CASES: dict[Op, Callable[[int, int], int]] = {

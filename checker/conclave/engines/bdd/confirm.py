@@ -6,19 +6,19 @@ from typing import Any, NamedTuple
 
 from conclave.base.cores import usable_cores
 from conclave.base.numerals import plural
-from conclave.bdd.discharge import Confirmation, discharge
-from conclave.bdd.encoding import Encoding
-from conclave.bdd.obligations import Obligations
-from conclave.bdd.proof import TITLE, Argument, Diagram, Proof, Rank, RankKind
-from conclave.bdd.simulation import Simulation, find_escaping_step
-from conclave.bdd.subject import ProofSubject
-from conclave.bdd.variables import Unsupported
+from conclave.engines.bdd.discharge import Confirmation, discharge
+from conclave.engines.bdd.encoding import Encoding
+from conclave.engines.bdd.obligations import Obligations
+from conclave.engines.bdd.proof import TITLE, Argument, Diagram, Proof, Rank, RankKind
+from conclave.engines.bdd.simulation import Simulation, find_escaping_step
+from conclave.engines.bdd.subject import ProofSubject
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.smt.certificate import CertificateSubject, header
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
+from conclave.engines.smt.smtlib import NotSmtLib, tokenize
+from conclave.engines.smt.solvers import session
 from conclave.language.data.sizes import size_overrides
-from conclave.smt.certificate import CertificateSubject, header
-from conclave.smt.limits import Limits
-from conclave.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
-from conclave.smt.smtlib import NotSmtLib, tokenize
-from conclave.smt.solvers import session
 
 _PROOF_PREFIX = "; proof: "
 

@@ -15,14 +15,14 @@ from oxidd.bcdd import BCDDManager
 from oxidd.util import BooleanOperator
 
 from conclave.base.deadline import check_deadlines
-from conclave.bdd.bit_vectors import Arithmetic, BitVector
-from conclave.bdd.proof import Diagram
-from conclave.bdd.variables import EncodedVariable, Role, VariableTable
+from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
+from conclave.engines.bdd.proof import Diagram
+from conclave.engines.bdd.variables import EncodedVariable, Role, VariableTable
 from conclave.language.data.types import MapType, Type
 from conclave.language.rules import RuleKind
-from conclave.runs.memory_limit import free_address_space, require_address_space, share_one_arena
-from conclave.transitions.expr import Expr, Op, Sort, postorder
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.requests.memory_limit import free_address_space, require_address_space, share_one_arena
+from conclave.semantics.transitions.expr import Expr, Op, Sort, postorder
+from conclave.semantics.transitions.system import TransitionSystem
 
 AND = BooleanOperator.AND
 

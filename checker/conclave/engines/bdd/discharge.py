@@ -10,11 +10,11 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import GaveUp, deadline_scope
-from conclave.bdd.obligations import CONSECUTION_PREFIX
-from conclave.bdd.simulation import SIMULATION_PREFIX
-from conclave.smt.limits import NO_LIMIT, SEED, Limits
-from conclave.smt.script import Obligation
-from conclave.smt.solvers import new_context, session, solver_threads, stoppable
+from conclave.engines.bdd.obligations import CONSECUTION_PREFIX
+from conclave.engines.bdd.simulation import SIMULATION_PREFIX
+from conclave.engines.smt.limits import NO_LIMIT, SEED, Limits
+from conclave.engines.smt.script import Obligation
+from conclave.engines.smt.solvers import new_context, session, solver_threads, stoppable
 
 BATCH_SIZE = 32
 """Number of obligations about one set that share an incremental solver. More would slow it down."""

@@ -9,13 +9,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from conclave.base.deadline import check_deadlines
-from conclave.bdd.queues import Entry, MessageSet, QueueFlattener, contains, entries_of
-from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
+from conclave.engines.bdd.queues import Entry, MessageSet, QueueFlattener, contains, entries_of
+from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Rule
-from conclave.runs.horizon import HORIZONS
-from conclave.transitions.expr import Expr, Op, Sort, Terms
-from conclave.transitions.system import Check, Instance, LabelBlock, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
+from conclave.semantics.transitions.system import Check, Instance, LabelBlock, TransitionSystem
 
 MAX_INITIAL_VALUES = 50_000
 """Maximum number of initial values of one variable, since they are enumerated."""

@@ -14,16 +14,16 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
-from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
-from conclave.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
-from conclave.bdd.queues import contains
-from conclave.bdd.variables import EncodedVariable
-from conclave.smt.numbers import Number, rebase
-from conclave.smt.script import Obligation
-from conclave.smt.smtlib import symbol
-from conclave.smt.translate import Translator
-from conclave.transitions.expr import Expr, Sort
+from conclave.engines.bdd.encoding import EncodedStep, Encoding
+from conclave.engines.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
+from conclave.engines.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
+from conclave.engines.bdd.queues import contains
+from conclave.engines.bdd.variables import EncodedVariable
+from conclave.engines.smt.numbers import Number, rebase
+from conclave.engines.smt.script import Obligation
+from conclave.engines.smt.smtlib import symbol
+from conclave.engines.smt.translate import Translator
+from conclave.semantics.transitions.expr import Expr, Sort
 
 CONSECUTION_PREFIX = "consecution of"
 """Name prefix of the obligations stating that a set is closed under a step."""

@@ -8,9 +8,10 @@ from collections import defaultdict
 from collections.abc import Hashable, Mapping
 from dataclasses import dataclass
 
-from conclave.bdd.encoding import EncodedStep, Encoding, spine
-from conclave.bdd.queues import contains
-from conclave.bdd.variables import Unsupported
+from conclave.engines.bdd.encoding import EncodedStep, Encoding, spine
+from conclave.engines.bdd.queues import contains
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.language.formulas.final_conditions import reachability_parts
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.formulas.negation_normal_form import to_nnf
@@ -18,11 +19,10 @@ from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import is_timed
-from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
-from conclave.runs.starved_timeouts import none_starves
-from conclave.transitions.expr import Expr, Op, Terms, cell_of
-from conclave.transitions.state_formulas import StateFormulas
-from conclave.transitions.system import LabelBlock, Predicate, TransitionSystem
+from conclave.semantics.traces.starved_timeouts import none_starves
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
+from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.system import LabelBlock, Predicate, TransitionSystem
 
 
 @dataclass(frozen=True)

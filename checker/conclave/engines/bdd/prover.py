@@ -20,22 +20,22 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope
 from conclave.base.waiting import iterate_in_thread
-from conclave.bdd.diagrams import BYTES_PER_NODE
-from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.proof import Argument, Proof, Rank
-from conclave.bdd.properties import BadRuns, NegatedProperty, fairness_constraints
-from conclave.bdd.ranking import Ranking
-from conclave.bdd.reachable import ReachabilitySearch
-from conclave.bdd.subject import ProofSubject
-from conclave.bdd.variables import Role, Unsupported
-from conclave.bdd.views import ViewSearch
+from conclave.engines.bdd.diagrams import BYTES_PER_NODE
+from conclave.engines.bdd.encoding import EncodedStep, Encoding
+from conclave.engines.bdd.proof import Argument, Proof, Rank
+from conclave.engines.bdd.properties import BadRuns, NegatedProperty, fairness_constraints
+from conclave.engines.bdd.ranking import Ranking
+from conclave.engines.bdd.reachable import ReachabilitySearch
+from conclave.engines.bdd.subject import ProofSubject
+from conclave.engines.bdd.variables import Role, Unsupported
+from conclave.engines.bdd.views import ViewSearch
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
-from conclave.runs.memory_limit import fit_address_space, memory_remedy
-from conclave.transitions.evaluate_expr import StepEvaluator
-from conclave.transitions.expr import Expr, Sort
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.requests.memory_limit import fit_address_space, memory_remedy
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator
+from conclave.semantics.transitions.expr import Expr, Sort
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 
 HEAD_START = 1_000_000_000
 """Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
-from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder, subterms
-from conclave.transitions.substitution import with_args
+from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, postorder, subterms
+from conclave.semantics.transitions.substitution import with_args
 
 UNBOUNDED = 2**55
 """Upper bound on the length of a link without a capacity. The sum over all links still fits into a number."""

@@ -14,14 +14,14 @@ from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.bdd.encoding import EncodedStep
-from conclave.bdd.proof import Rank, RankKind
-from conclave.bdd.properties import FairnessConstraint
-from conclave.bdd.queues import contains
-from conclave.bdd.reachable import ReachabilitySearch
-from conclave.bdd.variables import EncodedVariable, Role
-from conclave.transitions.expr import Expr
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.bdd.encoding import EncodedStep
+from conclave.engines.bdd.proof import Rank, RankKind
+from conclave.engines.bdd.properties import FairnessConstraint
+from conclave.engines.bdd.queues import contains
+from conclave.engines.bdd.reachable import ReachabilitySearch
+from conclave.engines.bdd.variables import EncodedVariable, Role
+from conclave.semantics.transitions.expr import Expr
 
 MAX_THRESHOLD_VALUES = 64
 """For a variable with more values, only single bits are tried as ranks."""

@@ -9,9 +9,9 @@ from contextlib import suppress
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND, Diagrams, TransitionRelation, candidate_orders
-from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.variables import EncodedVariable
+from conclave.engines.bdd.diagrams import AND, Diagrams, TransitionRelation, candidate_orders
+from conclave.engines.bdd.encoding import EncodedStep, Encoding
+from conclave.engines.bdd.variables import EncodedVariable
 
 FIRST_REORDER_NODES = 1_000
 LAST_REORDER_NODES = 20_000

@@ -15,21 +15,21 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.proof import Diagram
-from conclave.bdd.variables import EncodedVariable, Role
+from conclave.engines.bdd.encoding import EncodedStep, Encoding
+from conclave.engines.bdd.proof import Diagram
+from conclave.engines.bdd.variables import EncodedVariable, Role
+from conclave.engines.smt import numbers, queue_slots
+from conclave.engines.smt.numbers import Number, Term
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.engines.smt.script import Obligation
+from conclave.engines.smt.smtlib import format_term, sort_of
+from conclave.engines.smt.state_conditions import equals
+from conclave.engines.smt.translate import Translator
+from conclave.engines.smt.variables import state_vector
 from conclave.language.model import RuleAction
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.swarm import random_run
-from conclave.smt import numbers, queue_slots
-from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.script import Obligation
-from conclave.smt.smtlib import format_term, sort_of
-from conclave.smt.state_conditions import equals
-from conclave.smt.translate import Translator
-from conclave.smt.variables import state_vector
-from conclave.transitions.expr import Expr, cells_in
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.transitions.expr import Expr, cells_in
 
 RANDOM_STEPS = 120
 """Number of steps in all random runs together."""

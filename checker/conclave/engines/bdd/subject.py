@@ -4,19 +4,19 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from conclave.bdd.encoding import Encoding, links_of, spine
-from conclave.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
-from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED, is_length
-from conclave.bdd.variables import EncodedVariable, Role, Unsupported
-from conclave.compiler.compile import compile_model
+from conclave.engines.bdd.encoding import Encoding, links_of, spine
+from conclave.engines.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
+from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED, is_length
+from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported
 from conclave.language.data.counters import counter_types
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
-from conclave.runs.absolute_counters import absolute_model
-from conclave.transitions.expr import Expr, Op, Terms, cell_of
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
+from conclave.semantics.transitions.system import TransitionSystem
 
 MIN_COUNTER_LIMIT = 15
 """Minimum limit for counters that are encoded as plain integers."""
@@ -131,7 +131,7 @@ class OpenLinkTerms(Terms):
     all messages only inside a quantifier. ``is_indexed`` records whether other code has read a slot behind the head.
 
     The normalization of counters is exempt, though it sees only these slots. No proof reads its result: ``bdd`` encodes
-    absolute counters, and ``confluence/abstract_steps.py`` normalizes message by message.
+    absolute counters, and ``engines/confluence/abstract_steps.py`` normalizes message by message.
     """
 
     def __init__(self, cells: set[int | None], lifts_bounds: bool = False) -> None:

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from enum import Enum
 
 from conclave.language.data.types import FifoLeaf
-from conclave.transitions.expr import Expr, Sort, Terms, cells_in
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Sort, Terms, cells_in
+from conclave.semantics.transitions.system import TransitionSystem
 
 
 class Unsupported(Exception):

@@ -12,11 +12,11 @@ from collections.abc import Iterator
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.reachable import COMPACT_NODES, ReachabilitySearch
-from conclave.bdd.variables import EncodedVariable, Role, Unsupported
-from conclave.transitions.expr import Expr
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.bdd.encoding import EncodedStep, Encoding
+from conclave.engines.bdd.reachable import COMPACT_NODES, ReachabilitySearch
+from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported
+from conclave.semantics.transitions.expr import Expr
 
 FAILS_EARLY_WORK = 300_000
 """If views are too coarse, a bad state mostly turns up within this much work."""

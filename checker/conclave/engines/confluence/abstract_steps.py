@@ -34,15 +34,15 @@ from typing import Any, NamedTuple, cast
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.bit_vectors import BitVector
-from conclave.bdd.encoding import spine
-from conclave.bdd.queues import UNBOUNDED, match_slot
-from conclave.bdd.variables import Unsupported
-from conclave.confluence.variables import Variables, written_cells
+from conclave.engines.bdd.bit_vectors import BitVector
+from conclave.engines.bdd.encoding import spine
+from conclave.engines.bdd.queues import UNBOUNDED, match_slot
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.confluence.variables import Variables, written_cells
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.tables import WORD_BITS
-from conclave.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
-from conclave.transitions.system import Instance, Normalizer
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
+from conclave.semantics.transitions.system import Instance, Normalizer
 
 MAX_ROWS = 50_000
 """Rows of a live table that a proof may have computed. Many of them are for states that are not reachable."""

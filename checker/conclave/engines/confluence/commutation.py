@@ -7,17 +7,24 @@ from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.compiler.timed_steps import sending
-from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
-from conclave.confluence.dead_variables import dead_cells, reset_step
-from conclave.confluence.invariant import LocalInvariant
-from conclave.confluence.timing import due_cells, waits_for_others, without_timing
-from conclave.confluence.variables import Preimage, Variables
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.confluence.abstract_steps import (
+    Abstraction,
+    AbstractStep,
+    LinkEffect,
+    Slot,
+    appended,
+    side_by_side,
+)
+from conclave.engines.confluence.dead_variables import dead_cells, reset_step
+from conclave.engines.confluence.invariant import LocalInvariant
+from conclave.engines.confluence.timing import due_cells, waits_for_others, without_timing
+from conclave.engines.confluence.variables import Preimage, Variables
 from conclave.language.timeouts.expansion import is_timed
-from conclave.runs.subject import subject_of
-from conclave.transitions.expr import Expr, cells_in
-from conclave.transitions.system import SHARED, Instance, TransitionSystem
+from conclave.semantics.compiler.timed_steps import sending
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.transitions.expr import Expr, cells_in
+from conclave.semantics.transitions.system import SHARED, Instance, TransitionSystem
 
 _MAX_CARE_NODES = 2000
 """Comparing results only within a set of states saves work, unless the BDD of that set is larger than this."""
@@ -47,7 +54,7 @@ class AbstractSystem:
 
     visible: the conditions that must not be made false unnoticed.
     observed: all that the properties ask of a state.
-    open_links: the links without a capacity, for which ``system`` must be compiled as in ``bdd/subject.py``.
+    open_links: the links without a capacity, for which ``system`` must be compiled as in ``engines/bdd/subject.py``.
     """
 
     def __init__(

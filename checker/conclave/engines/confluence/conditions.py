@@ -23,7 +23,7 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
 * *Quiescent and terminal states*, and all in which a run may end, have no eager step by (3), so they are stored.
 * *Cycles of eager steps* do no harm. The argument needs no normal form, so the search may stop and store at any point.
 * *Fairness.* An infinite run is mirrored by an infinite path of stored states, but that path need not be fair if the
-  run is. ``checking/engines/por/endless_runs.py`` says which fairness carries over.
+  run is. ``checking/adapters/por/endless_runs.py`` says which fairness carries over.
 * *Full links.* Eager receiving hides an overflow. The proof is for links of any length, so if the search meets no
   overflow, it covers the model without capacities, which has all runs of the given one. Whether a declared capacity
   suffices stays open. Overflows of all other sizes are model errors, and are found by (2).
@@ -35,14 +35,14 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
 * *Timers* need nothing: the guard of a tick says that no urgent step is enabled. ``timing.py`` has timeouts.
 * *Symmetry.* A condition is right only within the invariant, which need not be symmetric. So the search must never
   leave the states that steps and resets reach. These are symmetric if the symmetry commutes with steps *and* resets,
-  which ``search/symmetry/proof.py`` proves. In them, the images of eager steps under a symmetry satisfy (1) to (3) as
-  well, and so does the union of all. ``docs/reductions.md`` has all pairs of reductions.
+  which ``engines/search/symmetry/proof.py`` proves. In them, the images of eager steps under a symmetry satisfy (1) to
+  (3) as well, and so does the union of all. ``docs/reductions.md`` has all pairs of reductions.
 """
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.confluence.commutation import AbstractSystem
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.confluence.commutation import AbstractSystem
 
 
 def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:

@@ -13,12 +13,12 @@ from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.confluence.abstract_steps import AbstractStep
-from conclave.confluence.variables import Variables
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.confluence.abstract_steps import AbstractStep
+from conclave.engines.confluence.variables import Variables
 from conclave.language.data.initial_values import InitialKind
 from conclave.language.data.types import MapType
-from conclave.transitions.system import SHARED
+from conclave.semantics.transitions.system import SHARED
 
 
 class DeadCell(NamedTuple):

@@ -16,11 +16,11 @@ from typing import Any, NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.confluence.abstract_steps import Abstraction, AbstractStep
-from conclave.confluence.variables import NEXT
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
+from conclave.engines.confluence.variables import NEXT
 from conclave.language.data.initial_values import InitialKind
-from conclave.transitions.system import SHARED
+from conclave.semantics.transitions.system import SHARED
 
 _Part = tuple[str, int]
 """A process or a link, which has a set of its own."""

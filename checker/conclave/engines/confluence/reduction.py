@@ -7,14 +7,14 @@ from itertools import groupby
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.confluence.commutation import AbstractSystem
-from conclave.confluence.conditions import eager_condition
-from conclave.confluence.stubborn_sets import StubbornSet
+from conclave.engines.confluence.commutation import AbstractSystem
+from conclave.engines.confluence.conditions import eager_condition
+from conclave.engines.confluence.stubborn_sets import StubbornSet
 from conclave.language.timeouts.expansion import is_timed
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.subject import subject_of
-from conclave.transitions.expr import Expr
-from conclave.transitions.system import SHARED, Reduction, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import SHARED, Reduction, TransitionSystem
 
 COSTLY_NODES = 400_000
 """If one part of a proof adds this many BDD nodes, the rest is likely to take as long as a million states."""

@@ -25,10 +25,10 @@ cycles, which only a search of all steps can judge.
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import AND
-from conclave.confluence.abstract_steps import AbstractStep
-from conclave.confluence.commutation import AbstractSystem
-from conclave.confluence.variables import Preimage
+from conclave.engines.bdd.diagrams import AND
+from conclave.engines.confluence.abstract_steps import AbstractStep
+from conclave.engines.confluence.commutation import AbstractSystem
+from conclave.engines.confluence.variables import Preimage
 
 
 class StubbornSet:

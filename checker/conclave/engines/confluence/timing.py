@@ -1,7 +1,7 @@
 """Keeps the timing of ``@timeout`` out of the proof, in which it would make every step depend on every other.
 
-Two kinds of timeouts depend on the whole state (``runs/timed_steps.py``). Neither is ever enabled beside an eager step,
-so no step has to commute with them:
+Two kinds of timeouts depend on the whole state (``semantics/interpreter/timed_steps.py``). Neither is ever enabled
+beside an eager step, so no step has to commute with them:
 
 * A timeout expires *on time* only at a halt. A step is eager only where it has an effect that keeps the model from
   halting. Dropping messages is no such effect, and neither is sending on a monotonic network.
@@ -17,7 +17,7 @@ from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.timeouts.expansion import DUE
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 
 def due_cells(system: TransitionSystem) -> Sequence[int]:

@@ -13,14 +13,14 @@ from typing import cast
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
-from conclave.bdd.bit_vectors import Arithmetic, BitVector
-from conclave.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
-from conclave.bdd.encoding import links_of
-from conclave.confluence.timing import due_cells
+from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
+from conclave.engines.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
+from conclave.engines.bdd.encoding import links_of
+from conclave.engines.confluence.timing import due_cells
 from conclave.language.data.types import FifoLeaf
 from conclave.language.rules import RuleKind
-from conclave.transitions.expr import Expr, Op, cell_of, cells_in, subterms
-from conclave.transitions.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Op, cell_of, cells_in, subterms
+from conclave.semantics.transitions.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
 
 NEXT = 1
 SECOND = 2
@@ -37,7 +37,7 @@ _TIMING = SHARED - 1
 """Owns the flags of ``timing.py``, so that no other condition comes to depend on them."""
 
 _MAX_DECISIONS = 500_000
-"""A node may become two decisions, one for its complement, and ``native/eager.py`` numbers them with 20 bits."""
+"""A node may become two decisions, one for its complement; ``semantics/native/eager.py`` has 20 bits for them."""
 _MAX_SUBSTITUTED = 64
 """Nodes of a value that is substituted directly."""
 _FLAGS_PER_LINK = 8

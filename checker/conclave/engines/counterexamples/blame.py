@@ -9,8 +9,8 @@ from itertools import combinations, islice, product
 from operator import attrgetter
 from typing import NamedTuple
 
-from conclave.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.counterexamples.why_temporal import describe_parties, describe_random_choices, describe_zeno
+from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
+from conclave.engines.counterexamples.why_temporal import describe_parties, describe_random_choices, describe_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain
@@ -18,11 +18,11 @@ from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
-from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
-from conclave.runs.interpreter import Message
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import format_content, join_with_and, node_name
+from conclave.semantics.interpreter.interpreter import Message
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name
 
 _FROM_THE_START = "from the start"
 MAX_INITIAL_STATES = 2000

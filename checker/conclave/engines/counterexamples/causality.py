@@ -10,10 +10,10 @@ from functools import cached_property
 
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import State
-from conclave.runs.arrows import Arrow, arrows_of
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import budget_names
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.arrows import Arrow, arrows_of
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import budget_names
 
 StatePath = tuple[int, ...]
 """A location in a state: a variable's index, followed by indices into its nested maps."""

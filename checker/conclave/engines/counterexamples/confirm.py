@@ -13,6 +13,9 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import ConclaveError
+from conclave.engines.liveness.graph.step_names import matches_step_name
+from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
 from conclave.language.data.counters import ENABLED_STEPS, counter_values, map_counters
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
@@ -32,14 +35,11 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, FairnessGroup
 from conclave.language.steps import Argument, Step
-from conclave.liveness.graph.step_names import matches_step_name
-from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
-from conclave.runs.absolute_counters import loop_growth
-from conclave.runs.growth import closes_loop, map_numbers
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace
+from conclave.semantics.interpreter.growth import closes_loop, map_numbers
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.absolute_counters import loop_growth
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
 
 MAX_SHRINK_STEPS = 40
 """Longer prefixes are not shrunk by deleting steps."""

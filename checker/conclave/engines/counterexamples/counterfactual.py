@@ -14,8 +14,11 @@ import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.counterexamples.causality import StatePath, value_at, with_values
-from conclave.counterexamples.confirm import Observer, reachability_goal
+from conclave.engines.counterexamples.causality import StatePath, value_at, with_values
+from conclave.engines.counterexamples.confirm import Observer, reachability_goal
+from conclave.engines.liveness.decide import check
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.language.data.counters import normal_form, reset_dead_counters
 from conclave.language.formulas.formula import (
     Eventually,
@@ -32,13 +35,10 @@ from conclave.language.model import Model, RuleAction, State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.liveness.decide import check
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.runs.interpreter import Interpreter, Message, StepOutcome
-from conclave.runs.refutation import holds_at_end
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace, TraceStep
+from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome
+from conclave.semantics.results.refutation import holds_at_end
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 MAX_STATES = 1000
 """The state budget for explaining one run, about half a second of work."""

@@ -5,17 +5,17 @@ from dataclasses import replace
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
+from conclave.engines.liveness.graph.labels import Labels
+from conclave.engines.liveness.graph.lasso import Path
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.memory.state_graph import build_graph, evaluate, has_expanded
 from conclave.language.properties import Property
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
-from conclave.liveness.graph.labels import Labels
-from conclave.liveness.graph.lasso import Path
-from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.native.kernels.structs import PER_CHECK
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
-from conclave.search.exploration import Exploration
-from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
+from conclave.semantics.native.kernels.structs import PER_CHECK
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.semantics.traces.replay import ReplayError, replay
 
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""

@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import replay
-from conclave.runs.trace import Trace, TraceStep
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 REORDERED = "Independent steps are reordered to group the steps of each node. The final state is the same."
 

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from conclave.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
+from conclave.engines.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
@@ -25,13 +26,12 @@ from conclave.language.properties import ReportHints
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
 from conclave.language.timers import runs
-from conclave.liveness.ltl.lasso_check import ObservedRun, evaluate
-from conclave.runs.absolute_counters import loop_growth, shift_step, with_absolute_counters
-from conclave.runs.interpreter import Message
-from conclave.runs.parties import parties
-from conclave.runs.step_wording import BY_NUMBER, StepWording
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import format_content, join_with_and, node_name, short_node_name
+from conclave.semantics.interpreter.interpreter import Message
+from conclave.semantics.interpreter.parties import parties
+from conclave.semantics.traces.absolute_counters import loop_growth, shift_step, with_absolute_counters
+from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name, short_node_name
 
 MAX_NAMED_STEPS = 3
 

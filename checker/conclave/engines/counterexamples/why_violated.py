@@ -3,19 +3,19 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from conclave.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
-from conclave.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
-from conclave.counterexamples.counterfactual import Counterfactual, Intervention
+from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
+from conclave.engines.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
+from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.language.rules import Timing
-from conclave.runs.arrows import MessageOutcome
-from conclave.runs.interpreter import StepOutcome
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import join_with_and, printable, short_node_name
+from conclave.semantics.interpreter.interpreter import StepOutcome
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.arrows import MessageOutcome
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import join_with_and, printable, short_node_name
 
 MAX_ANALYZED_STEPS = 120
 """Longer traces get no causal analysis, which re-executes each step once for every earlier write."""

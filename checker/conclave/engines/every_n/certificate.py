@@ -17,19 +17,18 @@ import z3
 
 from conclave.base.deadline import interruptible
 from conclave.base.version import VERSION
-from conclave.every_n.invariants.lemma_selection import find_unsat_core
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.node_induction import least_violation
-from conclave.every_n.invariants.proof import Proof
-from conclave.every_n.termination.conditions import VerificationCondition
-from conclave.every_n.translation.formulas import has_quantifier, open_quantifier, subterms
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.errors import NotValidated
-from conclave.runs.limits import Limit
-from conclave.smt.certificate import CertificateSubject, header
-from conclave.smt.limits import Limits
-from conclave.smt.script import (
+from conclave.engines.every_n.invariants.lemma_selection import find_unsat_core
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.node_induction import least_violation
+from conclave.engines.every_n.invariants.proof import Proof
+from conclave.engines.every_n.termination.conditions import VerificationCondition
+from conclave.engines.every_n.translation.formulas import has_quantifier, open_quantifier, subterms
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.errors import NotValidated
+from conclave.engines.smt.certificate import CertificateSubject, header
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import (
     QUANTIFIERS,
     CertificateCheck,
     Obligation,
@@ -38,7 +37,8 @@ from conclave.smt.script import (
     certificate_check,
     echoed,
 )
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
+from conclave.engines.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
+from conclave.semantics.results.limits import Limit
 
 TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
 FORM_2_TITLE = "; Conclave certificate, form 2: lemmas for every number of nodes"

@@ -13,16 +13,16 @@ from collections.abc import Iterator, Sequence
 
 import z3
 
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.proof import ProofGap, prove_inductive
-from conclave.every_n.translation.signature import FALSE, TRUE, Term, as_term, member_terms
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.proof import ProofGap, prove_inductive
+from conclave.engines.every_n.translation.signature import FALSE, TRUE, Term, as_term, member_terms
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.translator import RuleTranslator
 from conclave.language.coordination import FILES
 from conclave.language.data.sizes import open_sizes
 from conclave.language.model import Model
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
+from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
 
 ONE_FILE_EACH = Limit(LimitKind.OPEN_SIZE, "runs in which no client has a second file", is_of_engine=True)
 

@@ -8,35 +8,40 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.every_n.certificate import DETAILED, certificate_text, verify, with_limits
-from conclave.every_n.coverage import Coverage
-from conclave.every_n.guessing.search import search_proof
-from conclave.every_n.invariants.goals import translate_predicate
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemma_text import describe_lemma
-from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
-from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
-from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_first
-from conclave.every_n.invariants.samples import sample_instances
-from conclave.every_n.invariants.structures import SampledStates
-from conclave.every_n.invariants.wording import Wording
-from conclave.every_n.theory import Theory
-from conclave.every_n.translation.declarations import vocabulary_of
-from conclave.every_n.translation.detailed import translate_in_detail
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.transitions import TranslatedRules, is_built_in, translate_or_refuse, translate_rules
-from conclave.every_n.validation.formula_code import has_havoc_values
+from conclave.engines.every_n.certificate import DETAILED, certificate_text, verify, with_limits
+from conclave.engines.every_n.coverage import Coverage
+from conclave.engines.every_n.guessing.search import search_proof
+from conclave.engines.every_n.invariants.goals import translate_predicate
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemma_text import describe_lemma
+from conclave.engines.every_n.invariants.lemmas import CandidateLemmas, Lemma
+from conclave.engines.every_n.invariants.predicates import PredicateSet, predicate_sets
+from conclave.engines.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_first
+from conclave.engines.every_n.invariants.samples import sample_instances
+from conclave.engines.every_n.invariants.structures import SampledStates
+from conclave.engines.every_n.invariants.wording import Wording
+from conclave.engines.every_n.theory import Theory
+from conclave.engines.every_n.translation.declarations import vocabulary_of
+from conclave.engines.every_n.translation.detailed import translate_in_detail
+from conclave.engines.every_n.translation.formulas import subterms
+from conclave.engines.every_n.translation.history import LinkHistory
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.transitions import (
+    TranslatedRules,
+    is_built_in,
+    translate_or_refuse,
+    translate_rules,
+)
+from conclave.engines.every_n.validation.formula_code import has_havoc_values
+from conclave.engines.smt.certificate import CertificateSubject
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_tally
 from conclave.language.model import Model
 from conclave.language.properties import Scope
-from conclave.runs.limits import Limit
-from conclave.runs.property_selection import state_properties
-from conclave.smt.certificate import CertificateSubject
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.limits import Limit
 
 MIN_NODES = 3
 """Minimum size of the instances used for inference: two nodes and one more."""

@@ -4,19 +4,19 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Any
 
-from conclave.every_n.guessing.atoms import is_budget
-from conclave.every_n.guessing.search import sample_runs
-from conclave.every_n.guessing.simulation import Sample, Simulation
-from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.detailed import with_tallies
-from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.signature import Leaf
-from conclave.every_n.translation.transitions import TranslatedRules, with_histories
-from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
-from conclave.every_n.validation.formula_code import has_havoc_values
-from conclave.every_n.validation.validator import Validator
+from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.search import sample_runs
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.detailed import with_tallies
+from conclave.engines.every_n.translation.evidence import PredicateFormula
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.signature import Leaf
+from conclave.engines.every_n.translation.transitions import TranslatedRules, with_histories
+from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
+from conclave.engines.every_n.validation.formula_code import has_havoc_values
+from conclave.engines.every_n.validation.validator import Validator
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 

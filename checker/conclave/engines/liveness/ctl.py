@@ -10,13 +10,18 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.engines.liveness.graph.csr import BoolArray, Graph
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_paths import (
+    mark_predecessors,
+    remove_dead_ends,
+    search_backward,
+    sweep_backward,
+)
+from conclave.engines.liveness.graph.lasso import Path, path_along
+from conclave.engines.liveness.graph.shortest_paths import paths_from
+from conclave.engines.liveness.graph.valuation import Valuation, evaluate_connectives
 from conclave.language.formulas.formula import And, CtlFormula, Formula
-from conclave.liveness.graph.csr import BoolArray, Graph
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_paths import mark_predecessors, remove_dead_ends, search_backward, sweep_backward
-from conclave.liveness.graph.lasso import Path, path_along
-from conclave.liveness.graph.shortest_paths import paths_from
-from conclave.liveness.graph.valuation import Valuation, evaluate_connectives
 
 MAX_SWEEPS = 12
 """Number of sweeps over all transitions after which transposing the graph is cheaper."""

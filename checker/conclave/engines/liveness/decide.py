@@ -10,6 +10,18 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import threshold
+from conclave.engines.liveness.ctl import CtlChecker
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.lasso import Lasso, Path, random_lasso
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl.buchi import to_buchi
+from conclave.engines.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, build_product, find_fair_sccs
+from conclave.engines.liveness.ltl.lasso_check import check_lasso, check_run, observe
+from conclave.engines.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
+from conclave.engines.liveness.ltl.short_lassos import shorten_lasso, shortest_lasso
+from conclave.engines.liveness.ltl.streett import abstract_state_formulas, find_streett_lasso, split_negation
 from conclave.language.formulas.formula import (
     AG,
     Always,
@@ -24,18 +36,6 @@ from conclave.language.formulas.formula import (
     is_ctl,
     is_propositional,
 )
-from conclave.liveness.ctl import CtlChecker
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.lasso import Lasso, Path, random_lasso
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl.buchi import to_buchi
-from conclave.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, build_product, find_fair_sccs
-from conclave.liveness.ltl.lasso_check import check_lasso, check_run, observe
-from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
-from conclave.liveness.ltl.short_lassos import shorten_lasso, shortest_lasso
-from conclave.liveness.ltl.streett import abstract_state_formulas, find_streett_lasso, split_negation
 
 MIN_TRANSITIONS_TO_SAMPLE = 5_000
 """From this size on, one random run is tried before the exhaustive search."""

@@ -14,31 +14,31 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
 from conclave.base.numerals import plural
+from conclave.engines.liveness.decide import TemporalResult, check
+from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.labels import Labels, queues_with_unstable_head
+from conclave.engines.liveness.graph.lasso import Lasso, Steps
+from conclave.engines.liveness.graph.scc import find_sccs, has_cycle
+from conclave.engines.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
+from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
+from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
+from conclave.engines.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
+from conclave.engines.search.exploration import Exploration
 from conclave.language.data.counters import counter_types
 from conclave.language.data.types import CounterType, FifoLeaf
 from conclave.language.formulas.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
 from conclave.language.model import State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.liveness.decide import TemporalResult, check
-from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
-from conclave.liveness.graph.lasso import Lasso, Steps
-from conclave.liveness.graph.scc import find_sccs, has_cycle
-from conclave.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
-from conclave.liveness.graph.valuation import Valuation, holds_somewhere
-from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
-from conclave.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.progress import Progress
-from conclave.search.exploration import Exploration
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import Predicate
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import Predicate
 
 if TYPE_CHECKING:
-    from conclave.runs.widened_model import WidenedModel
-    from conclave.search.memory.state_graph import StateGraph
+    from conclave.engines.search.memory.state_graph import StateGraph
+    from conclave.semantics.traces.widened_model import WidenedModel
 
 PREDICATES_PER_PASS = 62
 """The values of one pass over the states are bits of one machine word."""
@@ -67,7 +67,7 @@ class RunGraph:
     """
 
     def __init__(self, exploration: Exploration) -> None:
-        from conclave.search.memory.state_graph import build_graph
+        from conclave.engines.search.memory.state_graph import build_graph
 
         search = exploration.search.all_in_memory
         request = exploration.request
@@ -106,14 +106,14 @@ class RunGraph:
     @cached_property
     def widened_model(self) -> WidenedModel:
         """The model with wider bounds, in which runs continue beyond the horizon."""
-        from conclave.runs.widened_model import WidenedModel
+        from conclave.semantics.traces.widened_model import WidenedModel
 
         return WidenedModel(self.exploration.model)
 
     @cached_property
     def raises_minimum(self) -> dict[CounterType, BoolArray]:
         """For each type of unbounded counter, the mask of the transitions that raise its minimum."""
-        from conclave.search.memory.state_graph import weigh
+        from conclave.engines.search.memory.state_graph import weigh
 
         exploration = self.exploration
         kinds = counter_types(self.exploration.model)
@@ -221,7 +221,7 @@ class RunGraph:
 
     def _evaluate(self, predicates: Sequence[Predicate]) -> Iterator[BoolArray]:
         """Yield the value of each predicate in all states."""
-        from conclave.search.memory.state_graph import evaluate
+        from conclave.engines.search.memory.state_graph import evaluate
 
         for start in range(0, len(predicates), PREDICATES_PER_PASS):
             batch = predicates[start : start + PREDICATES_PER_PASS]
@@ -360,7 +360,7 @@ def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
 
 def weigh_transitions(exploration: Exploration, values: Sequence[Expr], offsets: NDArray[np.int64]) -> NDArray[Any]:
     """Evaluate, for each transition, the expression in ``values`` that belongs to its rule instance."""
-    from conclave.search.memory.state_graph import weigh
+    from conclave.engines.search.memory.state_graph import weigh
 
     address = exploration.native.weights_address(values)
     max_value = max((value.high for value in values), default=0)

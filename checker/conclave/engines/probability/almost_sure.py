@@ -12,19 +12,19 @@ from functools import cached_property
 import numpy as np
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.decide import TemporalChecker
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, region_of
+from conclave.engines.liveness.graph.lasso import Lasso, path_along
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.stuttering import StutteringGraph
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl.shapes import conjunction
+from conclave.engines.liveness.run_graph import RunGraph, check_growing
+from conclave.engines.probability.end_components import find_traps, maximal_end_components
+from conclave.engines.probability.mdp import ModelMdp, build_unweighted_mdp
 from conclave.language.formulas.formula import Atom, Eventually, Formula, eventually_always
 from conclave.language.formulas.negation_normal_form import Nnf, to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
-from conclave.liveness.decide import TemporalChecker
-from conclave.liveness.graph.csr import BoolArray, Graph, region_of
-from conclave.liveness.graph.lasso import Lasso, path_along
-from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.liveness.graph.stuttering import StutteringGraph
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl.shapes import conjunction
-from conclave.liveness.run_graph import RunGraph, check_growing
-from conclave.probability.end_components import find_traps, maximal_end_components
-from conclave.probability.mdp import ModelMdp, build_unweighted_mdp
 
 _ESCAPED = Atom("has left the trap")
 _COULD_LEAVE = Atom("could leave the trap")

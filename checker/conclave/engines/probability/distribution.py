@@ -18,12 +18,12 @@ import numpy as np
 from flint import fmpq
 
 from conclave.base.deadline import check_deadlines
-from conclave.liveness.graph.csr import Int64Array, UInt32Array
-from conclave.liveness.graph.kernel_calls import call
-from conclave.probability.end_components import GOAL, QuotientMdp
-from conclave.probability.kernels_mdp import bellman_sweep
-from conclave.probability.policy_iteration import ZERO, Rational, mdp_sccs, merged_choices, solve_scc
-from conclave.runs.probabilistic_results import QUANTILE_LEVEL, Distribution
+from conclave.engines.liveness.graph.csr import Int64Array, UInt32Array
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.probability.end_components import GOAL, QuotientMdp
+from conclave.engines.probability.kernels_mdp import bellman_sweep
+from conclave.engines.probability.policy_iteration import ZERO, Rational, mdp_sccs, merged_choices, solve_scc
+from conclave.semantics.results.probabilistic_results import QUANTILE_LEVEL, Distribution
 
 SCALE = 1 << 40
 """Probability 1 in fixed-point arithmetic."""

@@ -12,12 +12,12 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.scc import find_sccs
-from conclave.probability.kernels_mdp import prune_leaving_states
-from conclave.probability.mdp import Mdp, ModelMdp
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.probability.kernels_mdp import prune_leaving_states
+from conclave.engines.probability.mdp import Mdp, ModelMdp
 
 GOAL = 0
 TRAP = 1

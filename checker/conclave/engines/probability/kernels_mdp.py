@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, export
-from conclave.native.kernels.kernel_machine import udiv
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Longs, export
+from conclave.semantics.native.kernels.kernel_machine import udiv
 
 TOO_LARGE = -1
 

@@ -9,11 +9,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import ModelMistake
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.stuttering import idle_states
+from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.classes.bound_rules import Rule
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.stuttering import idle_states
-from conclave.liveness.run_graph import RunGraph
 
 MDP_BYTES_PER_TRANSITION = 96
 """Memory for the MDP, including its analysis."""

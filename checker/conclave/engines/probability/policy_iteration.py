@@ -17,9 +17,9 @@ from flint import fmpq, fmpq_mat
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
-from conclave.liveness.graph.csr import UInt32Array
-from conclave.liveness.graph.scc import find_sccs
-from conclave.probability.mdp import Mdp
+from conclave.engines.liveness.graph.csr import UInt32Array
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.probability.mdp import Mdp
 
 Rational = Any
 """FLINT's ``fmpq``."""

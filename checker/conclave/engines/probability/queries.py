@@ -11,21 +11,21 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import BoolArray, Int64Array, UInt32Array, region_of
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.lasso import Path
-from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.probability.distribution import cost_distribution
-from conclave.probability.end_components import (
+from conclave.engines.liveness.graph.csr import BoolArray, Int64Array, UInt32Array, region_of
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.lasso import Path
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.probability.distribution import cost_distribution
+from conclave.engines.probability.end_components import (
     QuotientMdp,
     collapse,
     find_traps,
     maximal_end_components,
     select_branches,
 )
-from conclave.probability.mdp import MAX_TOTAL_ODDS, ModelMdp
-from conclave.probability.values import MdpSolver, Solution
-from conclave.runs.probabilistic_results import Average, Distribution, Value
+from conclave.engines.probability.mdp import MAX_TOTAL_ODDS, ModelMdp
+from conclave.engines.probability.values import MdpSolver, Solution
+from conclave.semantics.results.probabilistic_results import Average, Distribution, Value
 
 
 class ReachabilityQuery:

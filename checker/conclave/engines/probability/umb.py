@@ -15,8 +15,8 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import BoolArray, Int64Array
-from conclave.probability.mdp import ModelMdp
+from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
+from conclave.engines.probability.mdp import ModelMdp
 
 _DOUBLE = {"type": "double", "size": 64}
 _BOOL = {"type": "bool", "size": 1}

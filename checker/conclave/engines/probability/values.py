@@ -20,12 +20,12 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.liveness.graph.csr import Int64Array, UInt32Array
-from conclave.liveness.graph.kernel_calls import call
-from conclave.probability.end_components import TRAP, QuotientMdp
-from conclave.probability.kernels_mdp import TOO_LARGE, bellman_sweep
-from conclave.probability.policy_iteration import exact_values
-from conclave.runs.probabilistic_results import Value
+from conclave.engines.liveness.graph.csr import Int64Array, UInt32Array
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.probability.end_components import TRAP, QuotientMdp
+from conclave.engines.probability.kernels_mdp import TOO_LARGE, bellman_sweep
+from conclave.engines.probability.policy_iteration import exact_values
+from conclave.semantics.results.probabilistic_results import Value
 
 ASSUMED_RUN_LENGTH = 1000
 """Guesses assume an error of at most this many units, which holds if runs are no longer than this on average."""

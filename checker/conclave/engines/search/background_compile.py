@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave.base.thresholds import has_low_thresholds
-from conclave.runs.forecast import SLOWDOWN, Budget
+from conclave.semantics.requests.forecast import SLOWDOWN, Budget
 
 if TYPE_CHECKING:
-    from conclave.native.compiled import NativeSystem
-    from conclave.native.jit import SubprocessJitModule
-    from conclave.search.search import SearchDriver
+    from conclave.engines.search.search import SearchDriver
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.native.jit import SubprocessJitModule
 
 
 _DELAY_IF_ALONE = 0.25

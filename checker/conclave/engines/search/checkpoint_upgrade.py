@@ -17,19 +17,19 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.ray_cluster import version_digest
+from conclave.engines.search.disk.checkpoint import Checkpoint, Identity
+from conclave.engines.search.disk.disk_search import unscrambled
+from conclave.engines.search.disk.files import RowFile, Words
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import LabelKinds
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import Property
-from conclave.native.compiled import NativeSystem
-from conclave.native.successors import successors
-from conclave.runs.horizon import HORIZONS
-from conclave.search.disk.checkpoint import Checkpoint, Identity
-from conclave.search.disk.disk_search import unscrambled
-from conclave.search.disk.files import RowFile, Words
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import LabelKinds
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.native.successors import successors
 
 if TYPE_CHECKING:
-    from conclave.search.persistence import SourceInfo
+    from conclave.engines.search.persistence import SourceInfo
 
 MAX_REPEATED_TRANSITIONS = 2_000_000
 """A search up to this size is repeated rather than trusted, which takes less than a second."""

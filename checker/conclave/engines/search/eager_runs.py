@@ -6,17 +6,17 @@ import ctypes
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from conclave.runs.horizon import HORIZONS
-from conclave.transitions.evaluate_expr import apply_updates, evaluate
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.evaluate_expr import apply_updates, evaluate
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.native.compiled import NativeSystem
-    from conclave.native.successors import Words
-    from conclave.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.memory_search import MemorySearch
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.native.successors import Words
 
 _MIN_STATES = 20_000
 """The size of a search from which its reduction is judged."""
@@ -55,7 +55,7 @@ def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[
     """Return the labels of the eager steps that follow a step from a stored state."""
     import numpy as np
 
-    from conclave.native.eager import MAX_EAGER_RUN
+    from conclave.semantics.native.eager import MAX_EAGER_RUN
 
     settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("settle"))
     labels = np.empty(MAX_EAGER_RUN, np.uint32)
@@ -71,7 +71,7 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
         return None
     import numpy as np
 
-    from conclave.native.successors import successors
+    from conclave.semantics.native.successors import successors
 
     kinds = np.zeros(native.system.labels + 1, np.uint32)
     states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))

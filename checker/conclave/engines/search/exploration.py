@@ -13,22 +13,22 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import interruptible
 from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
-from conclave.compiler.compile import compile_model
-from conclave.compiler.meter import Meter
-from conclave.compiler.size_limits import compile_limits, require_enumerable_initial
+from conclave.engines.search.eager_runs import reduction_pays_off, with_eager_steps
+from conclave.engines.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
-from conclave.runs.forecast import Forecast
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.progress import Progress, RateMeter
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.search.eager_runs import reduction_pays_off, with_eager_steps
-from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.requests.forecast import Forecast
+from conclave.semantics.requests.progress import Progress, RateMeter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -36,12 +36,12 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.native.compiled import NativeSystem
-    from conclave.search.background_compile import BackgroundCompile
-    from conclave.search.memory.memory_search import MemorySearch
-    from conclave.search.memory.search_problem import SearchProblem
-    from conclave.search.memory.state_graph import StateGraph
-    from conclave.search.persistence import OnCluster, Persistence
+    from conclave.engines.search.background_compile import BackgroundCompile
+    from conclave.engines.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.search_problem import SearchProblem
+    from conclave.engines.search.memory.state_graph import StateGraph
+    from conclave.engines.search.persistence import OnCluster, Persistence
+    from conclave.semantics.native.compiled import NativeSystem
 
 _FIRST_SLICE = 0.02
 """Seconds before the first progress report. The slices then grow to ``_SLICE``."""
@@ -199,9 +199,9 @@ def explore(
     system = native.system
 
     # LLVM may still be compiling in another thread, so these imports overlap with it.
-    from conclave.search.background_compile import BackgroundCompile
-    from conclave.search.memory.sleep_sets import footprints_of
-    from conclave.search.symmetry.symmetry_reduction import SymmetryReduction
+    from conclave.engines.search.background_compile import BackgroundCompile
+    from conclave.engines.search.memory.sleep_sets import footprints_of
+    from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
     # Sleep sets need single steps, which a reduced system does not have.
     footprints = None if system.reduction or tabled else cache(partial(footprints_of, system, persistence is None))
@@ -263,11 +263,11 @@ def compile_for_search(
 
 
 def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:
-    from conclave.native.compiled import compile_native
+    from conclave.semantics.native.compiled import compile_native
 
     # On the first call in a process, optimization is free: it overlaps with the imports of the search. A reduced
     # system has too many functions for that, and often few states.
-    is_first = "conclave.search.memory.memory_search" not in sys.modules
+    is_first = "conclave.engines.search.memory.memory_search" not in sys.modules
     has_time = is_first and not request.has_company and system.reduction is None
     is_probed = subject_of(request.model).has_compiled_steps
     with interruptible(request.deadline):
@@ -284,8 +284,8 @@ def _search_problem(
     """Wait for the machine code, and collect what a search needs to know about the model."""
     import numpy as np
 
-    from conclave.search.memory.checks import situations
-    from conclave.search.memory.search_problem import SearchProblem
+    from conclave.engines.search.memory.checks import situations
+    from conclave.engines.search.memory.search_problem import SearchProblem
 
     with interruptible(request.deadline):
         # While LLVM is at work, the footprints cost no time. Otherwise only a search that grows large computes them.

@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np
 
-from conclave.search.disk.files import RowFile, Words, rows_per_block
-from conclave.search.disk.level_start import Counts, LevelStart, RecordedState
-from conclave.search.memory.memory_search import MemorySearch
+from conclave.engines.search.disk.files import RowFile, Words, rows_per_block
+from conclave.engines.search.disk.level_start import Counts, LevelStart, RecordedState
+from conclave.engines.search.memory.memory_search import MemorySearch
 
 
 def level_blocks(search: MemorySearch, level: int) -> Iterator[Words]:

@@ -11,13 +11,13 @@ from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
+    from conclave.engines.search.memory.search_problem import SearchProblem
+    from conclave.engines.search.memory.sleep_sets import Footprint
+    from conclave.engines.search.resumable import ResumableSearch
     from conclave.language.properties import Property
-    from conclave.native.compiled import NativeSystem
-    from conclave.runs.request import Request
-    from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
-    from conclave.search.memory.search_problem import SearchProblem
-    from conclave.search.memory.sleep_sets import Footprint
-    from conclave.search.resumable import ResumableSearch
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.requests.request import Request
 
 CHECKPOINT_SECONDS = 60.0
 """Default interval between checkpoints."""
@@ -60,8 +60,8 @@ class Persistence:
         decided_after: int | None,
     ) -> ResumableSearch:
         """Start or resume the search. Raises ``UsageError`` if the directory is unusable or holds something else."""
-        from conclave.search.checkpoint_upgrade import open_checkpoint
-        from conclave.search.resumable import ResumableSearch
+        from conclave.engines.search.checkpoint_upgrade import open_checkpoint
+        from conclave.engines.search.resumable import ResumableSearch
 
         memory = request.memory
         threads = request.threads
@@ -88,7 +88,7 @@ class Persistence:
 
 def checkpoint_sizes(directory: Path | str) -> dict[str, int]:
     """Return the open sizes recorded in the checkpoint in ``directory``, if there is one."""
-    from conclave.search.disk.checkpoint import read_identity
+    from conclave.engines.search.disk.checkpoint import read_identity
 
     sizes: dict[str, int] = read_identity(Path(directory)).get("sizes", {})
     return sizes
@@ -114,9 +114,9 @@ class OnCluster:
     ) -> FaultTolerantSearch:
         """Start or resume the search. Raises ``UsageError`` if the cluster or the checkpoint is unusable."""
         from conclave.base.ray_cluster import open_cluster, version_digest
-        from conclave.search.checkpoint_upgrade import open_checkpoint
-        from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
-        from conclave.search.cluster.ray_workers import RayWorkers, RemoteProblem
+        from conclave.engines.search.checkpoint_upgrade import open_checkpoint
+        from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
+        from conclave.engines.search.cluster.ray_workers import RayWorkers, RemoteProblem
 
         # Addresses of code mean nothing on another machine. Each worker compiles the assembly.
         remote = RemoteProblem(native.assembly, replace(problem, step=0, check=0), footprints(), version_digest())

@@ -11,20 +11,20 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.search.memory.kernels_check import check_state
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import RuleKind
-from conclave.native.kernels.fields import Struct, Structs
-from conclave.native.kernels.kernel_language import Bytes, Halves, Kernel, Longs, Word
-from conclave.native.kernels.kernel_machine import call_step, folded_multiply, load, store
-from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Checks, Violations
-from conclave.search.memory.kernels_check import check_state
+from conclave.semantics.native.kernels.fields import Struct, Structs
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Kernel, Longs, Word
+from conclave.semantics.native.kernels.kernel_machine import call_step, folded_multiply, load, store
+from conclave.semantics.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Checks, Violations
 
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.native.compiled import NativeSystem
-    from conclave.native.kernels.load_kernels import Kernels
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.native.kernels.load_kernels import Kernels
 
     Words = NDArray[np.uint64]
     Labels = NDArray[np.uint32]
@@ -141,7 +141,7 @@ def planned_successor(walk: RandomWalk, count: int) -> int:
 @cache
 def _kernels() -> Kernels:
     from conclave.base.cache import read_cached, write_cached
-    from conclave.native.kernels.load_kernels import Kernels, kernel_cache_path
+    from conclave.semantics.native.kernels.load_kernels import Kernels, kernel_cache_path
 
     path = kernel_cache_path(Path(__file__))
     code = read_cached(path)
@@ -152,8 +152,8 @@ def _kernels() -> Kernels:
 
 
 def _compile_kernels() -> bytes:
-    from conclave.native.kernels.kernel_compiler import compile_kernels
-    from conclave.native.kernels.load_kernels import compile_object
+    from conclave.semantics.native.kernels.kernel_compiler import compile_kernels
+    from conclave.semantics.native.kernels.load_kernels import compile_object
 
     helpers = [Kernel(function) for function in (check_state, record_visit, choose_successor, planned_successor)]
     return compile_object(compile_kernels([*helpers, Kernel(continue_walk, is_exported=True)]))
@@ -175,8 +175,8 @@ class Walker:
     ) -> None:
         import numpy as np
 
-        from conclave.search.memory.checks import FirstViolations, PropertyChecks, situations
-        from conclave.search.memory.sleep_sets import LabelKinds
+        from conclave.engines.search.memory.checks import FirstViolations, PropertyChecks, situations
+        from conclave.engines.search.memory.sleep_sets import LabelKinds
 
         rules = native.system.rules
         masks = dict.fromkeys(Scope, 0)

@@ -9,15 +9,15 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import has_low_thresholds
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import FileStore, RowFile
-from conclave.search.disk.level_start import LevelStart, level_start_of
-from conclave.search.handover import complete_levels, level_blocks, restore_levels
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint
-from conclave.search.search import Search, SearchStatus
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.disk.disk_search import DiskSearch
+from conclave.engines.search.disk.files import FileStore, RowFile
+from conclave.engines.search.disk.level_start import LevelStart, level_start_of
+from conclave.engines.search.handover import complete_levels, level_blocks, restore_levels
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint
+from conclave.engines.search.search import Search, SearchStatus
 
 
 class ResumableSearch:

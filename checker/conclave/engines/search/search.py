@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.memory_search import MemorySearch
 
 
 class NoConcreteRun(ConclaveError):
@@ -71,7 +71,7 @@ class Search(ABC):
         return None
 
     def remote_records(self) -> list[bytes]:
-        """Return the coverage records of other processes: see ``native/probes.py``."""
+        """Return the coverage records of other processes: see ``semantics/native/probes.py``."""
         return []
 
     # Progress.

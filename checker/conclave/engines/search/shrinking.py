@@ -7,18 +7,18 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import GaveUp
 from conclave.base.shrinking import shrink_by_halving
+from conclave.engines.search.random_walk import Walker
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace
-from conclave.search.random_walk import Walker
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.system import TransitionSystem
 
 if TYPE_CHECKING:
-    from conclave.native.compiled import NativeSystem
-    from conclave.search.random_walk import Labels, Words
+    from conclave.engines.search.random_walk import Labels, Words
+    from conclave.semantics.native.compiled import NativeSystem
 
 _SHRINK_STEPS = 1_000_000
 _SHRINK_FACTOR = 100

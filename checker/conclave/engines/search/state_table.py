@@ -7,18 +7,18 @@ from random import Random
 from typing import Any
 
 from conclave.base.errors import Beyond, ConclaveError, Disabled
-from conclave.compiler.size_limits import count_candidates
-from conclave.compiler.survey import Observations
-from conclave.frontend import core
 from conclave.language.data.counters import normal_form
 from conclave.language.model import Model, State
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
-from conclave.runs.instrumented import instrumentation
-from conclave.runs.interpreter import LIVE_STEPS, Interpreter, instance_arguments
-from conclave.runs.marks import Marks, TooMuchWork
-from conclave.runs.pruning_interpreter import Effect, PruningInterpreter
-from conclave.runs.starved_timeouts import must_expire
+from conclave.semantics.compiler.size_limits import count_candidates
+from conclave.semantics.compiler.survey import Observations
+from conclave.semantics.frontend import core
+from conclave.semantics.interpreter.instrumented import instrumentation
+from conclave.semantics.interpreter.interpreter import LIVE_STEPS, Interpreter, instance_arguments
+from conclave.semantics.interpreter.marks import Marks, TooMuchWork
+from conclave.semantics.interpreter.pruning_interpreter import Effect, PruningInterpreter
+from conclave.semantics.traces.starved_timeouts import must_expire
 
 _MAX_INITIAL = 100_000
 """Limit on the initial values that Python filters by the model's initial condition."""

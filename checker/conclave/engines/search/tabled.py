@@ -16,27 +16,34 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.compiler.checks import check_some_node_is_up
-from conclave.compiler.compile import Candidate
-from conclave.compiler.survey import Survey
-from conclave.frontend import core
+from conclave.engines.search.state_table import StateTable
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Argument
-from conclave.native.compiled import MAX_LABELS, NativeSystem
-from conclave.native.jit import JitModule
-from conclave.native.kernels.structs import PER_CHECK
-from conclave.native.layout import StateLayout
-from conclave.native.predicates import ERROR_BIT
-from conclave.runs.horizon import at_horizon
-from conclave.runs.interpreter import instance_arguments
-from conclave.runs.marks import Marks, TooMuchWork
-from conclave.runs.starved_timeouts import timeout_runs
-from conclave.search.state_table import StateTable
-from conclave.transitions.evaluate_expr import value_of
-from conclave.transitions.expr import Expr, Op, Sort
-from conclave.transitions.system import CellState, CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
+from conclave.semantics.compiler.checks import check_some_node_is_up
+from conclave.semantics.compiler.compile import Candidate
+from conclave.semantics.compiler.survey import Survey
+from conclave.semantics.frontend import core
+from conclave.semantics.interpreter.horizon import at_horizon
+from conclave.semantics.interpreter.interpreter import instance_arguments
+from conclave.semantics.interpreter.marks import Marks, TooMuchWork
+from conclave.semantics.native.compiled import MAX_LABELS, NativeSystem
+from conclave.semantics.native.jit import JitModule
+from conclave.semantics.native.kernels.structs import PER_CHECK
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.predicates import ERROR_BIT
+from conclave.semantics.traces.starved_timeouts import timeout_runs
+from conclave.semantics.transitions.evaluate_expr import value_of
+from conclave.semantics.transitions.expr import Expr, Op, Sort
+from conclave.semantics.transitions.system import (
+    CellState,
+    CutOffStep,
+    Instance,
+    LabelBlock,
+    Predicate,
+    TransitionSystem,
+)
 
 _STEP = """
 declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)

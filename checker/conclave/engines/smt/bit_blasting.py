@@ -8,11 +8,11 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.runs.horizon import HORIZONS
-from conclave.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal, cone_of, instantiate
-from conclave.smt.encoding import Encoding
-from conclave.smt.numbers import Term
-from conclave.transitions.system import CellState
+from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal, cone_of, instantiate
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.numbers import Term
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.system import CellState
 
 Bits = list[Literal]
 """A bit-vector as literals, least significant bit first."""

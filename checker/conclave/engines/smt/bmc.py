@@ -12,14 +12,14 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import agreeing, plural
-from conclave.runs.verdict import Outcome
-from conclave.smt import sat
-from conclave.smt.effort import Effort
-from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
-from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
-from conclave.smt.rounds import RoundUnrolling
-from conclave.smt.shortening import minimize_run, shrink_run
+from conclave.engines.smt import sat
+from conclave.engines.smt.effort import Effort
+from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult, failure_result
+from conclave.engines.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
+from conclave.engines.smt.rounds import RoundUnrolling
+from conclave.engines.smt.shortening import minimize_run, shrink_run
+from conclave.semantics.results.verdict import Outcome
 
 MAX_ENUMERATED = 200_000
 

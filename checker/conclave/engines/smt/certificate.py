@@ -21,14 +21,14 @@ import z3
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
-from conclave.smt.encoding import EncodedInstance, Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.smt.script import Obligation, ProofScript
-from conclave.smt.smtlib import sort_of, symbol
-from conclave.smt.state_conditions import well_typed
-from conclave.smt.variables import StateVector
+from conclave.engines.smt.encoding import EncodedInstance, Encoding
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.script import Obligation, ProofScript
+from conclave.engines.smt.smtlib import sort_of, symbol
+from conclave.engines.smt.state_conditions import well_typed
+from conclave.engines.smt.variables import StateVector
 
 TITLE = "; Conclave certificate, form 1: an inductive invariant"
 

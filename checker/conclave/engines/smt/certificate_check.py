@@ -17,16 +17,22 @@ import z3
 
 from conclave.base.deadline import interruptible
 from conclave.base.numerals import plural
-from conclave.runs.horizon import HORIZON, HORIZONS
-from conclave.smt.certificate import application, first_unmet, instance_name, invariant_script, script_obligations
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.smt.script import CertificateCheck, ProofScript, Refused, certificate_check
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
-from conclave.smt.solvers import session
-from conclave.smt.variables import flatten, literal, state_vector
-from conclave.transitions.system import TransitionSystem
+from conclave.engines.smt.certificate import (
+    application,
+    first_unmet,
+    instance_name,
+    invariant_script,
+    script_obligations,
+)
+from conclave.engines.smt.goal import SafetyGoal
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.script import CertificateCheck, ProofScript, Refused, certificate_check
+from conclave.engines.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
+from conclave.engines.smt.solvers import session
+from conclave.engines.smt.variables import flatten, literal, state_vector
+from conclave.semantics.interpreter.horizon import HORIZON, HORIZONS
+from conclave.semantics.transitions.system import TransitionSystem
 
 _MAX_EXTRA_BITS = 8
 """Limit on the bits of the variables that only the certificate has; enough for a few fault counters."""

@@ -14,14 +14,14 @@ import z3
 from z3 import z3core
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.state_conditions import initial_conditions, well_typed
+from conclave.engines.smt.translate import Translator
+from conclave.engines.smt.variables import StateVector, flatten, state_vector
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.smt.numbers import Term
-from conclave.smt.state_conditions import initial_conditions, well_typed
-from conclave.smt.translate import Translator
-from conclave.smt.variables import StateVector, flatten, state_vector
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 
 @dataclass(frozen=True, eq=False)

@@ -10,11 +10,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import GaveUp
+from conclave.engines.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
+from conclave.engines.smt.limits import Limits
 from conclave.language.data.types import FifoLeaf
-from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
-from conclave.smt.limits import Limits
-from conclave.transitions.batch import BatchEvaluator, Rows
-from conclave.transitions.system import count_initial
+from conclave.semantics.transitions.batch import BatchEvaluator, Rows
+from conclave.semantics.transitions.system import count_initial
 
 MAX_INITIAL_STATES = 5000
 BATCH_SIZE = 16_384

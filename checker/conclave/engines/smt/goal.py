@@ -9,14 +9,14 @@ import numpy as np
 import z3
 
 from conclave.base.deadline import Cause
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.numbers import Term
 from conclave.language.model import State
 from conclave.language.properties import Scope
 from conclave.language.steps import Step
-from conclave.runs.verdict import Outcome
-from conclave.smt.encoding import Encoding
-from conclave.smt.numbers import Term
-from conclave.transitions.batch import BatchEvaluator, Mask, Rows
-from conclave.transitions.system import CellState, Predicate
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.batch import BatchEvaluator, Mask, Rows
+from conclave.semantics.transitions.system import CellState, Predicate
 
 FAILURE_KINDS = {
     "violated": (Outcome.VIOLATED, "the last state violates the property"),

@@ -16,15 +16,15 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
-from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import verify_inductive
-from conclave.smt.encoding import Encoding
-from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import SlotQueue
-from conclave.transitions.batch import BatchEvaluator, Rows
+from conclave.engines.smt.certificate import verify_inductive
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult, failure_result
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Number, Term
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.batch import BatchEvaluator, Rows
 
 MAX_INVARIANT_STATES = 300_000
 

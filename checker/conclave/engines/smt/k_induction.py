@@ -13,16 +13,16 @@ from itertools import combinations
 import z3
 
 from conclave.base.numerals import plural
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult, failure_result
+from conclave.engines.smt.lemmas.invariant import drop_lemmas
+from conclave.engines.smt.limits import ConflictLimitReached, Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.shortening import shrink_run
+from conclave.engines.smt.unrolling import Unrolling
 from conclave.language.properties import Scope
-from conclave.runs.verdict import Outcome
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
-from conclave.smt.lemmas.invariant import drop_lemmas
-from conclave.smt.limits import ConflictLimitReached, Limits
-from conclave.smt.numbers import Term
-from conclave.smt.shortening import shrink_run
-from conclave.smt.unrolling import Unrolling
-from conclave.transitions.system import Predicate
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.system import Predicate
 
 
 class KInduction:

@@ -18,6 +18,12 @@ import z3
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.numerals import plural
+from conclave.engines.smt import queue_slots
+from conclave.engines.smt.encoding import EncodedInstance, Encoding
+from conclave.engines.smt.goal import SymbolicResult
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Number, Term, constant, equal
+from conclave.engines.smt.unrolling import Unrolling
 from conclave.language.formulas.formula import Atom, Formula, atoms_of
 from conclave.language.formulas.negation_normal_form import (
     Literal,
@@ -32,14 +38,8 @@ from conclave.language.formulas.negation_normal_form import (
 )
 from conclave.language.rules import Fairness, FairnessGroup
 from conclave.language.steps import Argument
-from conclave.runs.verdict import Outcome
-from conclave.smt import queue_slots
-from conclave.smt.encoding import EncodedInstance, Encoding
-from conclave.smt.goal import SymbolicResult
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Number, Term, constant, equal
-from conclave.smt.unrolling import Unrolling
-from conclave.transitions.system import Instance, Predicate
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.system import Instance, Predicate
 
 StepMatcher = Callable[[str, str, Sequence[Argument]], bool]
 """Returns whether a step name in a formula matches a step of this rule with these arguments."""

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfMemory, OutOfTime, deadline_scope
-from conclave.smt.numbers import Term
-from conclave.smt.solvers import check
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.solvers import check
 
 SEED = 0
 """The seed of all solvers, for reproducible results."""

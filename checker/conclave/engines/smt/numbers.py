@@ -12,7 +12,7 @@ from typing import Any
 
 import z3
 
-from conclave.smt.connectives import ite
+from conclave.engines.smt.connectives import ite
 
 Term = Any
 """A Z3 term."""

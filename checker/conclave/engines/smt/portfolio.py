@@ -12,18 +12,18 @@ from itertools import count
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import plural
-from conclave.runs.verdict import Outcome
-from conclave.smt import sat
-from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import INDUCTION, Effort
-from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal, SymbolicResult
-from conclave.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
-from conclave.smt.k_induction import KInduction
-from conclave.smt.limits import NO_LIMIT, Limits
-from conclave.smt.rounds import RoundUnrolling
-from conclave.smt.spacer import Spacer
-from conclave.transitions.system import Predicate
+from conclave.engines.smt import sat
+from conclave.engines.smt.bmc import BoundedSearch
+from conclave.engines.smt.effort import INDUCTION, Effort
+from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
+from conclave.engines.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
+from conclave.engines.smt.k_induction import KInduction
+from conclave.engines.smt.limits import NO_LIMIT, Limits
+from conclave.engines.smt.rounds import RoundUnrolling
+from conclave.engines.smt.spacer import Spacer
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.system import Predicate
 
 ANY_DEPTH = 10**9
 FIRST_K = 3

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 import z3
 
-from conclave.smt.numbers import Number, Term, choose, constant, equal, rebase
+from conclave.engines.smt.numbers import Number, Term, choose, constant, equal, rebase
 
 
 @dataclass(frozen=True)

@@ -23,13 +23,13 @@ from functools import cached_property
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.smt.bit_blasting import CircuitStep, SystemCircuit
-from conclave.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal
-from conclave.smt.encoding import EncodedInstance, Encoding
-from conclave.smt.limits import SEED, ConflictLimitReached
-from conclave.smt.sat import HARD_CONFLICTS, SatSolver, TseitinEncoder
-from conclave.smt.solvers import check
-from conclave.transitions.system import CellState, count_initial
+from conclave.engines.smt.bit_blasting import CircuitStep, SystemCircuit
+from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal
+from conclave.engines.smt.encoding import EncodedInstance, Encoding
+from conclave.engines.smt.limits import SEED, ConflictLimitReached
+from conclave.engines.smt.sat import HARD_CONFLICTS, SatSolver, TseitinEncoder
+from conclave.engines.smt.solvers import check
+from conclave.semantics.transitions.system import CellState, count_initial
 
 MIN_ROUNDS_FOR_CONSTANTS = 4
 """In earlier rounds, detecting constant bits costs more than it saves."""

@@ -13,10 +13,10 @@ from z3 import z3core
 
 from conclave.base.deadline import check_deadlines, deadline_scope
 from conclave.base.worker import FreshWorker
-from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
-from conclave.smt.external_solvers import Cadical, serve_cadical
-from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
-from conclave.smt.solvers import stoppable
+from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Literal
+from conclave.engines.smt.external_solvers import Cadical, serve_cadical
+from conclave.engines.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
+from conclave.engines.smt.solvers import stoppable
 
 HARD_CONFLICTS = 20_000
 """A query that needs this many conflicts counts as hard."""

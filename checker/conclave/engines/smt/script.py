@@ -13,10 +13,10 @@ import z3
 from conclave.base.deadline import GaveUp, deadline_scope
 from conclave.base.numerals import plural
 from conclave.base.worker import FreshWorker
-from conclave.runs.limits import Limit
-from conclave.smt.external_solvers import serve_cvc5
-from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib, commands
+from conclave.engines.smt.external_solvers import serve_cvc5
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.smtlib import NotSmtLib, commands
+from conclave.semantics.results.limits import Limit
 
 P = ParamSpec("P")
 

@@ -8,12 +8,12 @@ from collections.abc import Sequence
 
 from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
 from conclave.base.shrinking import shrink_by_windows
+from conclave.engines.smt.circuit import FALSE, TRUE
+from conclave.engines.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
+from conclave.engines.smt.rounds import RoundUnrolling
 from conclave.language.properties import Scope
-from conclave.smt.circuit import FALSE, TRUE
-from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
-from conclave.smt.rounds import RoundUnrolling
-from conclave.transitions.evaluate_expr import apply_updates, evaluate
-from conclave.transitions.system import CellState
+from conclave.semantics.transitions.evaluate_expr import apply_updates, evaluate
+from conclave.semantics.transitions.system import CellState
 
 
 def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> FailingRun:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import z3
 
-from conclave.smt.numbers import Term
+from conclave.engines.smt.numbers import Term
 
 _TOKEN = re.compile(r"""\s+|;[^\n]*|\|[^|]*\||"[^"]*"|\||"|\(|\)|[^\s;|"()]+""")
 _SHARED = re.compile(r"(?<=[( ])[$?]x\d+(?=[ )])")

@@ -10,12 +10,12 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
-from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import first_unmet, full_invariant
-from conclave.smt.goal import SafetyGoal, SymbolicResult
-from conclave.smt.limits import NO_LIMIT, Limits
-from conclave.smt.numbers import Term
-from conclave.smt.solvers import new_context, stoppable
+from conclave.engines.smt.certificate import first_unmet, full_invariant
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
+from conclave.engines.smt.limits import NO_LIMIT, Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.solvers import new_context, stoppable
+from conclave.semantics.results.verdict import Outcome
 
 _DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
 """These transformations would replace the relation whose invariant we need."""

@@ -13,16 +13,16 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.typed_values import bool_leaves
+from conclave.engines.smt import numbers, queue_slots
+from conclave.engines.smt.numbers import Number, Term
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.engines.smt.translate import Translated
+from conclave.engines.smt.variables import StateVector
 from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Type
 from conclave.language.model import InitialKind, InitialValues
-from conclave.smt import numbers, queue_slots
-from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.translate import Translated
-from conclave.smt.variables import StateVector
+from conclave.semantics.compiler.typed_values import bool_leaves
 
 
 def well_typed(state: StateVector) -> list[Term]:

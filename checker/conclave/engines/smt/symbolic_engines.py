@@ -11,23 +11,23 @@ import z3
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.engines.smt import sat
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.bmc import BoundedSearch
+from conclave.engines.smt.effort import BOUNDED, METHODS, Effort
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
+from conclave.engines.smt.lasso_search import LassoSearch, StepMatcher
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.portfolio import Portfolio
+from conclave.engines.smt.rounds import RoundUnrolling
+from conclave.engines.smt.solvers import memory_limit
 from conclave.language.formulas.formula import Formula
 from conclave.language.lemmas import lemmas_for
 from conclave.language.properties import Scope
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.verdict import Outcome
-from conclave.smt import sat
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import BOUNDED, METHODS, Effort
-from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal, SymbolicResult
-from conclave.smt.lasso_search import LassoSearch, StepMatcher
-from conclave.smt.limits import Limits
-from conclave.smt.portfolio import Portfolio
-from conclave.smt.rounds import RoundUnrolling
-from conclave.smt.solvers import memory_limit
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 TERMINATION_CONFLICTS = 1_000_000
 """The conflict limit for the queries that decide whether all runs are finite."""

@@ -8,10 +8,10 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.smt import numbers, queue_slots
-from conclave.smt.connectives import and_, ite, not_, or_
-from conclave.smt.numbers import Number, Term
-from conclave.transitions.expr import Expr, Op, Sort, postorder
+from conclave.engines.smt import numbers, queue_slots
+from conclave.engines.smt.connectives import and_, ite, not_, or_
+from conclave.engines.smt.numbers import Number, Term
+from conclave.semantics.transitions.expr import Expr, Op, Sort, postorder
 
 Translated = Any
 """A Boolean term, a ``Number`` or a ``SlotQueue``."""

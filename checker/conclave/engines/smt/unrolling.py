@@ -5,12 +5,12 @@ from collections.abc import Sequence
 import z3
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.smt.encoding import Encoding
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.transitions.system import CellState
+from conclave.semantics.transitions.system import CellState
 
 
 class Unrolling:

@@ -7,13 +7,13 @@ from typing import Any
 
 import z3
 
+from conclave.engines.smt import numbers, queue_slots
+from conclave.engines.smt.numbers import Number, Term
+from conclave.engines.smt.queue_slots import SlotQueue
+from conclave.engines.smt.translate import Translated
 from conclave.language.data.types import FifoLeaf, ScalarLeaf
-from conclave.smt import numbers, queue_slots
-from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.translate import Translated
-from conclave.transitions.expr import Sort
-from conclave.transitions.system import Cell, CellState, TransitionSystem
+from conclave.semantics.transitions.expr import Sort
+from conclave.semantics.transitions.system import Cell, CellState, TransitionSystem
 
 
 def literal(cell: Cell, value: Any) -> Translated:

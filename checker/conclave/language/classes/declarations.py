@@ -31,7 +31,7 @@ from conclave.language.timeouts.budget import declare_budget, has_timeouts
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
 SUBJECT = "__conclave_subject__"
-"""The attribute of a generated model class that names its kind of subject; see ``runs/subject.py``."""
+"""The attribute of a generated model class that names its kind of subject; see ``semantics/requests/subject.py``."""
 
 _OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_party", "measure_names", "counted")
 

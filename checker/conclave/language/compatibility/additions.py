@@ -236,7 +236,9 @@ def reject_unused_parameters(model: Any, bounds: Sequence[str | None]) -> None:
 def addition_warnings(cls: type) -> Iterator[ModelWarning]:
     """Warn about each name that is treated as the model's own although it may be meant as an override."""
     # A program overrides nothing, and its code that reads a parameter is no part of the model's class.
-    of_models = (one for one in withdrawn_additions(cls) if not one.owner.__module__.startswith("conclave.programs."))
+    of_models = (
+        one for one in withdrawn_additions(cls) if not one.owner.__module__.startswith("conclave.systems.programs.")
+    )
     for addition in of_models:
         clashes = addition.clashes_in(cls)
         for name, sub in clashes.items():

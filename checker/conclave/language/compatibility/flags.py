@@ -27,10 +27,10 @@ POSITIONS = added("positions")
 NEWEST = added("newest")
 DELETE_AT = added("delete_at")
 
-# programs/links.py
+# systems/programs/links.py
 TCP_TIMEOUT = added("tcp_timeout")
 
-# programs/model.py
+# systems/programs/model.py
 HASH_SEEDS = added("hash_seeds")
 RANDOM_OPTIONS = added("random_options")
 SKEW = added("skew")

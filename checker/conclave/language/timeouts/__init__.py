@@ -2,5 +2,5 @@
 
 ``decorator.py`` marks a method, ``budget.py`` gives its class the parameter ``early_timeouts``, and ``expansion.py``
 binds the method as one rule for each way to expire. ``settling.py`` adapts the model's temporal properties.
-``runs/timed_steps.py`` and ``compiler/timed_steps.py`` decide when these rules are enabled.
+``semantics/interpreter/timed_steps.py`` and ``semantics/compiler/timed_steps.py`` decide when these rules are enabled.
 """

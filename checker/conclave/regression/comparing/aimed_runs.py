@@ -8,18 +8,18 @@ from random import Random
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.search.random_walk import Walker
+from conclave.engines.search.shrinking import replay_labels, shrink
+from conclave.engines.smt.effort import BOUNDED, Effort
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.replay import replay
-from conclave.runs.trace import Trace
-from conclave.search.random_walk import Walker
-from conclave.search.shrinking import replay_labels, shrink
-from conclave.smt.effort import BOUNDED, Effort
-from conclave.smt.symbolic_engines import SymbolicEngines
-from conclave.transitions.expr import Expr
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 _AGREEMENT = Property("the versions agree", Scope.ALWAYS, bool)
 """It has only a compiled form."""

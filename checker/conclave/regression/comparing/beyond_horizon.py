@@ -8,12 +8,12 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.look import look_beyond
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
-from conclave.comparing.difference import EnterTree
-from conclave.runs.engine_names import SIMULATE
-from conclave.runs.limits import Limit
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.regression.comparing.difference import EnterTree
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def violations_beyond(request: Request, horizon: Sequence[Limit]) -> Run:

@@ -8,25 +8,25 @@ from itertools import chain, zip_longest
 from random import Random
 from typing import NamedTuple
 
-from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.numerals import plural
-from conclave.comparing.aimed_runs import parting_runs, with_agreement
-from conclave.comparing.changed_lines import changed_lines
-from conclave.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
-from conclave.comparing.difference import BehaviorDifference, DistinguishingRun, EnterTree
-from conclave.comparing.equivalence import EquivalenceProver
-from conclave.comparing.lockstep import InterpretedVersion, Lockstep
-from conclave.comparing.miter import CompiledVersion, Miter
-from conclave.comparing.observations import StateObserver, ValueTable, temporal_titles
+from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.sizes import open_sizes, with_large_sizes
 from conclave.language.model import Model
-from conclave.native.compiled import compile_native
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
-from conclave.transitions.expr import Terms
-from conclave.transitions.system import TransitionSystem
+from conclave.regression.comparing.aimed_runs import parting_runs, with_agreement
+from conclave.regression.comparing.changed_lines import changed_lines
+from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
+from conclave.regression.comparing.difference import BehaviorDifference, DistinguishingRun, EnterTree
+from conclave.regression.comparing.equivalence import EquivalenceProver
+from conclave.regression.comparing.lockstep import InterpretedVersion, Lockstep
+from conclave.regression.comparing.miter import CompiledVersion, Miter
+from conclave.regression.comparing.observations import StateObserver, ValueTable, temporal_titles
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
+from conclave.semantics.transitions.expr import Terms
+from conclave.semantics.transitions.system import TransitionSystem
 
 _MAX_AIMED_RUNS = 20
 _INITIAL_STATES = 100

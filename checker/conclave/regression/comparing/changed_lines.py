@@ -9,12 +9,12 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelFault, Position
-from conclave.comparing.difference import ChangedLines
-from conclave.comparing.lockstep import InterpretedVersion, Label, Lockstep
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.model import State
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import format_position
+from conclave.regression.comparing.difference import ChangedLines
+from conclave.regression.comparing.lockstep import InterpretedVersion, Label, Lockstep
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import format_position
 
 _MAX_LINES = 3
 

@@ -12,8 +12,9 @@ from conclave.base.errors import ConclaveError
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.loading.dependencies import dependencies_of
 from conclave.checking.loading.find_model import models_in_file
-from conclave.comparing.model_files import model_files
-from conclave.comparing.old_tree import (
+from conclave.language.model import Model
+from conclave.regression.comparing.model_files import model_files
+from conclave.regression.comparing.old_tree import (
     ModelVersion,
     OldTree,
     changed_since,
@@ -21,8 +22,7 @@ from conclave.comparing.old_tree import (
     old_tree,
     root_of_repository,
 )
-from conclave.language.model import Model
-from conclave.suites.suite import Suite, is_suite, read_suite
+from conclave.regression.suites.suite import Suite, is_suite, read_suite
 
 
 class SkipReason(Enum):

@@ -10,10 +10,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.audit.by_coverage import audit_search
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault
-from conclave.comparing.observations import (
+from conclave.engines.audit.by_coverage import audit_search
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
+from conclave.regression.comparing.observations import (
     MESSAGES,
     PROPERTIES,
     QUIESCENT,
@@ -24,14 +26,12 @@ from conclave.comparing.observations import (
     observation_ids,
     temporal_titles,
 )
-from conclave.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
-from conclave.liveness.run_graph import RunGraph
-from conclave.runs.replay import replay
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.search.exploration import explore
+from conclave.regression.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
 
 DEFAULT_OBSERVED = (MESSAGES, PROPERTIES)
 

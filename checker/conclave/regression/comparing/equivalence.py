@@ -10,20 +10,20 @@ from random import Random
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.comparing.miter import INITIAL, Miter
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.lemmas.invariant import drop_lemmas
+from conclave.engines.smt.lemmas.queries import MAX_CONFLICTS
+from conclave.engines.smt.limits import ConflictLimitReached, Limits
+from conclave.engines.smt.solvers import session
 from conclave.language.model import State
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.swarm import random_run
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.encoding import Encoding
-from conclave.smt.lemmas.invariant import drop_lemmas
-from conclave.smt.lemmas.queries import MAX_CONFLICTS
-from conclave.smt.limits import ConflictLimitReached, Limits
-from conclave.smt.solvers import session
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Expr, Op, Sort, cells_in
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.regression.comparing.miter import INITIAL, Miter
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Expr, Op, Sort, cells_in
+from conclave.semantics.transitions.system import CellState, TransitionSystem
 
 _MAX_VALUES = 8
 """Guesses compare a cell with each of its values if it has at most so many."""

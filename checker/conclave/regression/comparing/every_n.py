@@ -9,12 +9,12 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.checking.verdicts.unknown import all_unknown
-from conclave.comparing.difference import BehaviorDifference, EnterTree, VersionChange
-from conclave.runs.engine_names import EVERY_N
-from conclave.runs.property_selection import existing_properties
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run, Stop
-from conclave.suites.empty_proofs import with_empty_proofs_marked
+from conclave.regression.comparing.difference import BehaviorDifference, EnterTree, VersionChange
+from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
+from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.verdict import Run, Stop
 
 
 def with_proofs(

@@ -17,17 +17,17 @@ from typing import NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
 from conclave.base.shrinking import shrink_by_halving
-from conclave.comparing.difference import DistinguishingRun, EnterTree
-from conclave.comparing.observations import StateObserver, describe_change
 from conclave.language.data.sizes import Overflow
 from conclave.language.model import State
 from conclave.language.network import Order
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, StepOutcome, instance_arguments
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.replay import replay
-from conclave.runs.swarm import random_run
-from conclave.runs.trace import Trace
+from conclave.regression.comparing.difference import DistinguishingRun, EnterTree
+from conclave.regression.comparing.observations import StateObserver, describe_change
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome, instance_arguments
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.trace import Trace
 
 Label = tuple[str, ...]
 """A step in either version: the common name of its rule, and its arguments as text."""

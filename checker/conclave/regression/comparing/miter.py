@@ -20,24 +20,24 @@ from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.comparing.correspondence import renamed_rules, scheduling, split_rules
-from conclave.comparing.observations import observed_atoms, temporal_titles
-from conclave.comparing.split_fairness import endless_faults, turn_taking, without_counters
-from conclave.compiler.compile import compile_model
-from conclave.compiler.typed_values import constant_leaf, leaf_expr
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.types import FifoLeaf
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, steps_of
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup
 from conclave.language.steps import Argument
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import rule_signature
-from conclave.transitions.expr import Expr, Sort, Terms
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import Check, Instance, Predicate, TransitionSystem
+from conclave.regression.comparing.correspondence import renamed_rules, scheduling, split_rules
+from conclave.regression.comparing.observations import observed_atoms, temporal_titles
+from conclave.regression.comparing.split_fairness import endless_faults, turn_taking, without_counters
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.typed_values import constant_leaf, leaf_expr
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.traces.replay import rule_signature
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import Check, Instance, Predicate, TransitionSystem
 
 INITIAL = "the initial states"
 

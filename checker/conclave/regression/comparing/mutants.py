@@ -16,10 +16,10 @@ from types import ModuleType
 
 from conclave.base.errors import Position, UsageError
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
-from conclave.comparing.model_files import names_in
 from conclave.language.classes.bytecode import calls_base, is_user_class
 from conclave.language.election import Election
 from conclave.language.model import Model
+from conclave.regression.comparing.model_files import names_in
 
 _PLAIN = "conclave.models.plain."
 

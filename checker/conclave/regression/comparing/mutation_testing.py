@@ -24,23 +24,23 @@ from conclave.base.worker_pool import WorkerPool
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.sizing import fit_sizes
-from conclave.comparing.difference import BehaviorDifference, behavior_difference
-from conclave.comparing.mutants import Mutant
-from conclave.comparing.observations import packed_states
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
-from conclave.liveness.run_graph import RunGraph
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.memory_limit import default_memory
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.search.exploration import explore
-from conclave.suites.compare import compare
-from conclave.suites.dead_rules import dead_rules
-from conclave.suites.deciding import decide
-from conclave.suites.excuses import with_excuses
-from conclave.suites.ledger import Status
-from conclave.suites.suite import Configuration
+from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference
+from conclave.regression.comparing.mutants import Mutant
+from conclave.regression.comparing.observations import packed_states
+from conclave.regression.suites.compare import compare
+from conclave.regression.suites.dead_rules import dead_rules
+from conclave.regression.suites.deciding import decide
+from conclave.regression.suites.excuses import with_excuses
+from conclave.regression.suites.ledger import Status
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run
 
 R = TypeVar("R")
 

@@ -13,17 +13,17 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, UsageError
+from conclave.engines.liveness.graph.step_names import matches_step_name
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.handover import level_blocks
 from conclave.language.data.types import Plain, Type
 from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, atoms_of, steps_of
 from conclave.language.model import Model, State
 from conclave.language.properties import LeftOut, Scope, is_checked_if_enabled, temporal_of
-from conclave.liveness.graph.step_names import matches_step_name
-from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph
-from conclave.runs.interpreter import Interpreter
-from conclave.search.exploration import Exploration
-from conclave.search.handover import level_blocks
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 MESSAGES = "messages"
 PROPERTIES = "properties"

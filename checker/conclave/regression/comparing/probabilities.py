@@ -6,10 +6,10 @@ from fractions import Fraction
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
-from conclave.comparing.difference import EnterTree, Figure
 from conclave.language.classes.bound_rules import RuleParameter
 from conclave.language.model import Model
-from conclave.runs.request import Request
+from conclave.regression.comparing.difference import EnterTree, Figure
+from conclave.semantics.requests.request import Request
 
 _MAX_SHOWN = 4
 

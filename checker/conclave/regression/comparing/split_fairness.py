@@ -15,9 +15,9 @@ from itertools import combinations
 
 from conclave.language.model import Rule, RuleAction
 from conclave.language.rules import Fairness
-from conclave.transitions.expr import Expr, Op, cells_in
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Op, cells_in
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 
 def without_counters(system: TransitionSystem, guards: Sequence[Expr]) -> Expr:

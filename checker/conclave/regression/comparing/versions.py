@@ -20,23 +20,34 @@ from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import limits_duplicates, run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
-from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
-from conclave.comparing.beyond_horizon import violations_beyond, with_runs_of
-from conclave.comparing.by_rules import RuleComparison
-from conclave.comparing.difference import BehaviorDifference, EnterTree, Figure, VersionChange, behavior_difference
-from conclave.comparing.observations import check_observed
-from conclave.comparing.probabilities import chances_of, changed_chances, changed_distributions, has_random_choices
-from conclave.compiler.size_limits import too_many_initial
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_unstated_budget
-from conclave.runs.election_properties import inapplicable_properties
-from conclave.runs.engine_names import AUTO, SIMULATE
-from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run
-from conclave.suites.limits import bounds_of
+from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
+from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of
+from conclave.regression.comparing.by_rules import RuleComparison
+from conclave.regression.comparing.difference import (
+    BehaviorDifference,
+    EnterTree,
+    Figure,
+    VersionChange,
+    behavior_difference,
+)
+from conclave.regression.comparing.observations import check_observed
+from conclave.regression.comparing.probabilities import (
+    chances_of,
+    changed_chances,
+    changed_distributions,
+    has_random_choices,
+)
+from conclave.regression.suites.limits import bounds_of
+from conclave.semantics.compiler.size_limits import too_many_initial
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.election_properties import inapplicable_properties
+from conclave.semantics.results.engine_names import AUTO, SIMULATE
+from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
+from conclave.semantics.results.verdict import Outcome, Run
 
 FEW_STATES = 1_000_000
 MANY_STATES = 20_000_000

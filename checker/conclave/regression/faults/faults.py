@@ -20,8 +20,8 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts
-from conclave.programs.program import SHARED_PARTY
-from conclave.runs.scope_text import belongs_to_environment
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.systems.programs.program import SHARED_PARTY
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ EARLY_TIMEOUT = Fault("early timeout", {EARLY_TIMEOUTS: 1})
 """A fault of the models with ``@timeout``. In others, a parameter of this name is the model's own."""
 
 _OFF = {**{name: 0 for fault in GENERAL for name in fault.values}, "order": FIFO, "links": Topology.ALL}
-_ENVIRONMENT = ("conclave.language.", "conclave.actors.", "conclave.programs.")
+_ENVIRONMENT = ("conclave.language.", "conclave.systems.actors.", "conclave.systems.programs.")
 _MAX_CHOSEN = 3
 """Of the possible switches of one fault, so many are combined in every way. All of them together are tried, too."""
 _ACTION_BUDGETS = {RuleAction.LOSE: "losses", RuleAction.DUPLICATE: "duplicates"}

@@ -21,22 +21,22 @@ from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.checking.verdicts.unknown import all_unknown
-from conclave.compiler.compile import compile_model
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.covering import withdraw_uncovered
-from conclave.runs.engine_names import AUTO, SIMULATE
-from conclave.runs.outage import Outage
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.simulation_options import BRIEF_RUNS
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import format_length
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
-from conclave.tolerance.faults import Fault, rules_of, switched_off
-from conclave.tolerance.rows import FaultRow, Violation, caveat_of, command_line, overall
+from conclave.regression.faults.faults import Fault, rules_of, switched_off
+from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import BRIEF_RUNS
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.engine_names import AUTO, SIMULATE
+from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.trace_text import format_length
 
 Renderer = Callable[[Run], Any]
 
@@ -124,12 +124,19 @@ class Report:
 RECORD = "record"
 """The key of a suite's entry in ``FaultRow.rendered``."""
 
+_ENGINE_MODULES = (
+    "conclave.semantics.native.compiled",
+    "conclave.engines.search.memory.memory_search",
+    "conclave.engines.audit.by_coverage",
+    "conclave.checking.sizes.sizing",
+)
+
 
 def import_engines() -> None:
     """Import once what each job would otherwise import for itself."""
     engines()
-    for name in ("native.compiled", "search.memory.memory_search", "audit.by_coverage", "checking.sizes.sizing"):
-        import_module(f"conclave.{name}")
+    for name in _ENGINE_MODULES:
+        import_module(name)
 
 
 class RowCheck:
@@ -310,7 +317,7 @@ def _needs_no_flag(question: Question, fault: Fault) -> bool:
 
 def _recorded(result: Run, fault: Fault) -> dict[tuple[str, ...], Any]:
     """Return what ``conclave check --record`` would write for a complete search, with a reason for each failure."""
-    from conclave.suites.record import recorded_values  # only a suite needs the writer of TOML
+    from conclave.regression.suites.record import recorded_values  # only a suite needs the writer of TOML
 
     values = recorded_values(result)
     for verdict in result.verdicts:

@@ -11,10 +11,10 @@ from conclave.base.numerals import plural
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.election_properties import election_property_names
-from conclave.runs.limits import Limit
-from conclave.runs.outage import Outage
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.election_properties import election_property_names
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 _BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
 _HEADLINES = ("uniqueness", "agreement", "termination", "recovery")

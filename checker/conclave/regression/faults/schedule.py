@@ -18,16 +18,16 @@ from conclave.base.scheduler import Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
-from conclave.runs.engine_names import AUTO, EXPLORER, SIMULATE
-from conclave.runs.limits import LimitKind
-from conclave.runs.property_selection import select_properties
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome
-from conclave.tolerance import faults
-from conclave.tolerance.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
-from conclave.tolerance.job import RECORD, Question, Report, RowCheck, import_engines
-from conclave.tolerance.rows import FaultRow, FaultTable, telling
-from conclave.tolerance.trial import SWEEP_SHARE, Job, Trial
+from conclave.regression.faults import faults
+from conclave.regression.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
+from conclave.regression.faults.job import RECORD, Question, Report, RowCheck, import_engines
+from conclave.regression.faults.rows import FaultRow, FaultTable, telling
+from conclave.regression.faults.trial import SWEEP_SHARE, Job, Trial
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Outcome
 
 _MIN_JOB_BYTES = 512 << 20
 _FIRST_ROW_SHARE = 4 * SWEEP_SHARE

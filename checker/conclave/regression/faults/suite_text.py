@@ -7,10 +7,10 @@ from typing import Any
 
 import tomlkit
 
-from conclave.runs.engine_names import AUTO, SIMULATE
-from conclave.suites.record import KeyPath, set_value
-from conclave.tolerance.job import RECORD, Question
-from conclave.tolerance.rows import FaultRow, FaultTable
+from conclave.regression.faults.job import RECORD, Question
+from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.regression.suites.record import KeyPath, set_value
+from conclave.semantics.results.engine_names import AUTO, SIMULATE
 
 
 def unrecorded(table: FaultTable) -> list[str]:

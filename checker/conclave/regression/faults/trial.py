@@ -7,12 +7,12 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Task
-from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.outage import Outage
-from conclave.runs.verdict import Outcome
-from conclave.tolerance.faults import Fault
-from conclave.tolerance.job import LEAST_RUNS, RECORD, Report
-from conclave.tolerance.rows import FaultRow
+from conclave.regression.faults.faults import Fault
+from conclave.regression.faults.job import LEAST_RUNS, RECORD, Report
+from conclave.regression.faults.rows import FaultRow
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.verdict import Outcome
 
 _EXTRA_TURNS = 6
 """After a counterexample, a search looks for those of other properties for the length of this many first turns."""

@@ -13,12 +13,12 @@ from pathlib import Path
 from types import FunctionType
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.source import FunctionSource, Origin, source_of
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.source_positions import is_conclave_file, is_environment_file
 from conclave.language.model import Model
-from conclave.runs.subject import subject_of
+from conclave.semantics.frontend.source import FunctionSource, Origin, source_of
+from conclave.semantics.requests.subject import subject_of
 
 _MAX_SHOWN = 20
 """Longer values count only in the digest."""

@@ -19,18 +19,18 @@ from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_class
-from conclave.runs.verdict import Run
-from conclave.suites.compare import add_cross_checks, compare
-from conclave.suites.deciding import decide
-from conclave.suites.excuses import with_excuses
-from conclave.suites.result import SuiteResult
-from conclave.suites.saved_runs import runs_to_record
-from conclave.suites.suite import UNTIL, Configuration
+from conclave.regression.suites.compare import add_cross_checks, compare
+from conclave.regression.suites.deciding import decide
+from conclave.regression.suites.excuses import with_excuses
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.saved_runs import runs_to_record
+from conclave.regression.suites.suite import UNTIL, Configuration
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_class
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
+from conclave.semantics.results.verdict import Run
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
 

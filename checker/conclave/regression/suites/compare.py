@@ -9,18 +9,18 @@ from conclave.checking.saved.saved_run import read_saved_run
 from conclave.language.coordination import Coordination
 from conclave.language.election import Election, takes_turns
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.contradictions import contradictions
-from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.property_selection import select_properties
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Bound, Outcome, Run, Verdict
-from conclave.suites.dead_rules import dead_rules, expects_live_rules
-from conclave.suites.evidence import NOT_SEARCHED, is_unrefuted, skipped_properties
-from conclave.suites.ledger import Entry, Ledger, Status, Topic, compared, unchecked
-from conclave.suites.limits import gained_limits
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
+from conclave.regression.suites.dead_rules import dead_rules, expects_live_rules
+from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, skipped_properties
+from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared, unchecked
+from conclave.regression.suites.limits import gained_limits
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
 
 _CHECKED = "to be checked"
 _INCOMPLETE = "the search is incomplete"

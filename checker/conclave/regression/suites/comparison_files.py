@@ -22,11 +22,11 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.runs.verdict import COST_KINDS
-from conclave.suites.compare import bounds_entry
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import Configuration, find_suite, read_suite
-from conclave.suites.toml_values import read_toml
+from conclave.regression.suites.compare import bounds_entry
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import Configuration, find_suite, read_suite
+from conclave.regression.suites.toml_values import read_toml
+from conclave.semantics.results.verdict import COST_KINDS
 
 EXTREMES = ("fewest", "most")
 RELATIONS = ("less", "equal", "more")

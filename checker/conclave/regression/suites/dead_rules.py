@@ -2,14 +2,14 @@
 
 from itertools import islice
 
-from conclave.compiler.size_limits import too_many_initial
 from conclave.language.model import Model
-from conclave.runs.engine_names import BDD, EXPLORER
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Run, never_enabled_rules
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.compiler.size_limits import too_many_initial
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import BDD, EXPLORER
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.results.verdict import Run, never_enabled_rules
 
 _MAX_STATES = 500
 

@@ -8,19 +8,19 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
+from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.covering import withdraw_uncovered
-from conclave.runs.engine_names import AUTO, BDD, EXPLORER, SIMULATE
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.smt.effort import INDUCTION
-from conclave.suites.empty_proofs import with_empty_proofs_marked
-from conclave.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
-from conclave.suites.saved_runs import replay_listed
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
+from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
+from conclave.regression.suites.saved_runs import replay_listed
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 RECORDED_ENGINE_SECONDS = 120.0
 """Without ``seconds``, a recorded engine works alone for this long. It might never give up by itself."""

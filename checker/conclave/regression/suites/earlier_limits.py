@@ -6,11 +6,11 @@ import re
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 
-from conclave.frontend.source import FunctionSource
 from conclave.language.model import Model
-from conclave.runs.limits import LimitKind
-from conclave.runs.subject import subject_of
-from conclave.suites.bound_definitions import BoundFinder, assigned
+from conclave.regression.suites.bound_definitions import BoundFinder, assigned
+from conclave.semantics.frontend.source import FunctionSource
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.limits import LimitKind
 
 _MAX_LENGTH = 40
 """Longer definitions were recorded as a digest."""

@@ -9,23 +9,23 @@ from random import Random
 from conclave.base.deadline import GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.engines.every_n.small_instances import MAX_NODES, search_instance
+from conclave.checking.adapters.every_n.small_instances import MAX_NODES, search_instance
 from conclave.checking.run_engine import dispatch
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EVERY_N, EXPLORER, SIMULATE
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.outage import NO_LIVE_LEADER
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.request import Request
-from conclave.runs.simulation_options import RUNS
-from conclave.runs.subject import subject_of
-from conclave.runs.swarm import random_run
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.regression.suites.evidence import is_unrefuted
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import RUNS
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.outage import NO_LIVE_LEADER
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.specs.election import elected
-from conclave.suites.evidence import is_unrefuted
 
 _COMPILED_RUNS = 1000
 _RUNS = 100

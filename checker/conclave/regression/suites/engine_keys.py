@@ -7,10 +7,10 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import AUTO, EXPLORER, SIMULATE
-from conclave.runs.simulation_options import RUNS, STEPS
-from conclave.suites.toml_values import get_names, get_table
+from conclave.regression.suites.toml_values import get_names, get_table
+from conclave.semantics.requests.simulation_options import RUNS, STEPS
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 
 ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay")
 OPTIONS = ("runs", "steps", "seed", "depth", "no_lemmas", "try_proofs", "no_symmetry", "reduced_only")

@@ -3,16 +3,16 @@
 from typing import Any
 
 from conclave.base.deadline import Cause
+from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
-from conclave.runs.engine_names import AUTO, BDD, EVERY_N, EXPLORER
-from conclave.runs.property_selection import select_properties
-from conclave.runs.scope_text import Method
-from conclave.runs.simulation_options import DEFAULT_RUNS, RUNS, SEED
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Run, Verdict
-from conclave.smt.effort import BOUNDED
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS, SEED
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Run, Verdict
 
 NOT_SEARCHED = "a saved run has failed first"
 """Why the other properties of a configuration are left out."""

@@ -11,15 +11,15 @@ from conclave.base.deadline import Cause
 from conclave.language.election import Election, has_lasting_cuts, takes_turns
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.property_selection import temporal_properties
-from conclave.runs.subject import subject_class, subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.history import History, history_of
-from conclave.suites.ledger import Entry, Ledger, Status, Topic
-from conclave.suites.limits import gained_limits
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.history import History, history_of
+from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
+from conclave.regression.suites.limits import gained_limits
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.requests.property_selection import temporal_properties
+from conclave.semantics.requests.subject import subject_class, subject_of
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _LAST_MACHINE_WITHOUT_VACUITY = 3
 _ABOUT_HEARING = ("agreement", "no stuck state", "recovery", "no dead end")

@@ -10,8 +10,8 @@ from conclave.base.git import git
 from conclave.checking.loading.dependencies import dependencies_of
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import Model
-from conclave.runs.subject import subject_of
-from conclave.suites.suite import read_suite
+from conclave.regression.suites.suite import read_suite
+from conclave.semantics.requests.subject import subject_of
 
 _COPYING_SECONDS = 0.2
 """Files that are copied together are at most this far apart. Recording takes longer."""

@@ -2,15 +2,15 @@
 
 import re
 
-from conclave.compiler.conversion import describe_spread
 from conclave.language.data.counters import counter_types
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.bound_definitions import BoundFinder
-from conclave.suites.earlier_limits import has_earlier_form, present_form
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.bound_definitions import BoundFinder
+from conclave.regression.suites.earlier_limits import has_earlier_form, present_form
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.compiler.conversion import describe_spread
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _ALMOST_SURE = "probability 1"
 

@@ -6,9 +6,9 @@ from pathlib import Path
 
 from conclave.checking.loading.find_model import name_of
 from conclave.language.model import Model
-from conclave.runs.engine_names import EXPLORER
-from conclave.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
-from conclave.suites.toml_values import read_toml
+from conclave.regression.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
+from conclave.regression.suites.toml_values import read_toml
+from conclave.semantics.results.engine_names import EXPLORER
 
 
 def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:

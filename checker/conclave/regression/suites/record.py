@@ -13,23 +13,23 @@ import tomlkit
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
-from conclave.runs.subject import subject_class
-from conclave.runs.verdict import Outcome, Run
-from conclave.suites.comments import with_comments_of
-from conclave.suites.compare import (
+from conclave.regression.suites.comments import with_comments_of
+from conclave.regression.suites.compare import (
     bounds_entry,
     chances_entry,
     checked_properties,
     counterexample_lengths,
     sizes_entry,
 )
-from conclave.suites.dead_rules import dead_rules
-from conclave.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
-from conclave.suites.limits import is_almost_sure, limits_of
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
+from conclave.regression.suites.dead_rules import dead_rules
+from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
+from conclave.regression.suites.limits import is_almost_sure, limits_of
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
+from conclave.semantics.requests.subject import subject_class
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
+from conclave.semantics.results.verdict import Outcome, Run
 
 KeyPath = tuple[str, ...]
 """The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""

@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from conclave.base.errors import Position
 from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.ledger import Entry, Ledger, Status
-from conclave.suites.suite import Configuration
+from conclave.regression.suites.ledger import Entry, Ledger, Status
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 @dataclass(frozen=True)

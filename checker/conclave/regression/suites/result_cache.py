@@ -23,13 +23,13 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.serialization import from_bytes, to_bytes
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.subject import subject_class
-from conclave.suites.check_suites import SuiteOptions, bound_model, check_all, judge
-from conclave.suites.compare import add_cross_checks
-from conclave.suites.evidence import is_unrefuted
-from conclave.suites.result import SuiteResult
-from conclave.suites.suite import UNTIL, Configuration
+from conclave.regression.suites.check_suites import SuiteOptions, bound_model, check_all, judge
+from conclave.regression.suites.compare import add_cross_checks
+from conclave.regression.suites.evidence import is_unrefuted
+from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.suite import UNTIL, Configuration
+from conclave.semantics.requests.subject import subject_class
+from conclave.semantics.results.engine_names import EXPLORER
 
 MAX_CACHE_BYTES = 64 << 20
 """Beyond this size, the least recently used entries are evicted."""

@@ -8,11 +8,11 @@ from conclave.checking.saved.replaying import Replayed, replay_saved
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, read_saved_run, save
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EVERY_N, EXPLORER, REPLAY
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.suite import Configuration, suite_files
+from conclave.regression.suites.suite import Configuration, suite_files
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, REPLAY
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[str, Verdict], list[str]]:

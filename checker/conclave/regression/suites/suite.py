@@ -44,12 +44,12 @@ from typing import Any
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.trace_text import printable
-from conclave.runs.verdict import COST_KINDS, Outcome
-from conclave.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
-from conclave.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
+from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
+from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import COST_KINDS, Outcome
+from conclave.semantics.traces.trace_text import printable
 
 SIZES = ("states", "transitions", "depth", "terminal")
 """The recorded statistics of a state space."""

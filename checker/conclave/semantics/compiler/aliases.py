@@ -8,13 +8,13 @@ misses.
 import re
 from collections.abc import Iterator
 
-from conclave.compiler.context import Change, Context
-from conclave.compiler.symbolic_values import Alias, Box, Place, Value
-from conclave.compiler.typed_values import truth
-from conclave.frontend.core import Node
 from conclave.language.data import types
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.context import Change, Context
+from conclave.semantics.compiler.symbolic_values import Alias, Box, Place, Value
+from conclave.semantics.compiler.typed_values import truth
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 
 class Aliases:

@@ -8,11 +8,12 @@ from functools import partial
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.compiler import consumers, dicts, lists, operators, sequences, subscripts
-from conclave.compiler.attributes import assign_attribute, attribute
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import (
+from conclave.language.data import types
+from conclave.semantics.compiler import consumers, dicts, lists, operators, sequences, subscripts
+from conclave.semantics.compiler.attributes import assign_attribute, attribute
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import (
     describe,
     has_type,
     is_declared,
@@ -22,9 +23,9 @@ from conclave.compiler.kinds import (
     is_sequence,
     is_set,
 )
-from conclave.compiler.local_variables import bind
-from conclave.compiler.special_methods import ARITHMETIC, classes_of, custom_method, unsupported
-from conclave.compiler.symbolic_values import (
+from conclave.semantics.compiler.local_variables import bind
+from conclave.semantics.compiler.special_methods import ARITHMETIC, classes_of, custom_method, unsupported
+from conclave.semantics.compiler.symbolic_values import (
     Aggregate,
     Alias,
     Box,
@@ -36,9 +37,8 @@ from conclave.compiler.symbolic_values import (
     SelfReference,
     Value,
 )
-from conclave.frontend import core
-from conclave.frontend.core import Node, Target
-from conclave.language.data import types
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Node, Target
 
 
 def assign(evaluator: Evaluator, target: Target, value: Any, node: Node, frame: Frame) -> None:

@@ -7,13 +7,22 @@ from operator import attrgetter
 from types import FunctionType, ModuleType
 from typing import Any
 
-from conclave.compiler import parts
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import describe, has_type, is_instance_type
-from conclave.compiler.methods import method_of, methods_of
-from conclave.compiler.records import missing_field
-from conclave.compiler.special_methods import as_builtin
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.data_types import ClassType, field_names, user_attributes
+from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
+from conclave.language.model import Model
+from conclave.language.params import Parameter
+from conclave.language.party import OneParty
+from conclave.language.tables import Constants
+from conclave.semantics.compiler import parts
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import describe, has_type, is_instance_type
+from conclave.semantics.compiler.methods import method_of, methods_of
+from conclave.semantics.compiler.records import missing_field
+from conclave.semantics.compiler.special_methods import as_builtin
+from conclave.semantics.compiler.symbolic_values import (
     Aggregate,
     Alias,
     Box,
@@ -26,20 +35,11 @@ from conclave.compiler.symbolic_values import (
     Static,
     Value,
 )
-from conclave.compiler.tabulation import tabulate
-from conclave.compiler.typed_values import from_plain, integer
-from conclave.frontend.core import Node
-from conclave.frontend.names import missing_member
-from conclave.frontend.source import is_foreign
-from conclave.language.data import types
-from conclave.language.data.counters import counters_in
-from conclave.language.data.data_types import ClassType, field_names, user_attributes
-from conclave.language.data.domains import Domain
-from conclave.language.data.expressions import Expression
-from conclave.language.model import Model
-from conclave.language.params import Parameter
-from conclave.language.party import OneParty
-from conclave.language.tables import Constants
+from conclave.semantics.compiler.tabulation import tabulate
+from conclave.semantics.compiler.typed_values import from_plain, integer
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.frontend.names import missing_member
+from conclave.semantics.frontend.source import is_foreign
 
 _MODEL_API = ("disconnect", "is_up", "forget_party", "wake_party")
 """The methods of ``Model`` that a rule may call."""

@@ -1,6 +1,7 @@
 """Branch coverage as decision trees, which map a state to the branches of the model's code that a step takes.
 
-The trees are built from execution logs (``execution_log.py``). ``native/probes.py`` compiles them into the search.
+The trees are built from execution logs (``execution_log.py``). ``semantics/native/probes.py`` compiles them into the
+search.
 """
 
 from __future__ import annotations
@@ -11,11 +12,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
 
-from conclave.frontend.core import Builtin, Junction, Node, Not
 from conclave.language.diagnostics.source_positions import is_environment_file
-from conclave.transitions.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution
-from conclave.transitions.expr import Expr, Op, subterms
-from conclave.transitions.system import Instance, Predicate
+from conclave.semantics.frontend.core import Builtin, Junction, Node, Not
+from conclave.semantics.transitions.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution
+from conclave.semantics.transitions.expr import Expr, Op, subterms
+from conclave.semantics.transitions.system import Instance, Predicate
 
 BITS = 64
 """Bits in the mask that a decision tree computes."""

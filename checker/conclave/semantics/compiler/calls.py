@@ -5,14 +5,21 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import Position
-from conclave.compiler import consumers, networks, records
-from conclave.compiler.context import Context
-from conclave.compiler.environment import is_up
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import describe, enum_of, is_iterator
-from conclave.compiler.methods import call_method
-from conclave.compiler.symbolic_values import (
+from conclave.language import timers
+from conclave.language.data import types
+from conclave.language.data.data_types import is_record_class
+from conclave.language.data.domains import Record
+from conclave.language.model import Model
+from conclave.language.tables import NO_KEY, Table, look_up
+from conclave.language.timers import bound_timers
+from conclave.semantics.compiler import consumers, networks, records
+from conclave.semantics.compiler.context import Context
+from conclave.semantics.compiler.environment import is_up
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import describe, enum_of, is_iterator
+from conclave.semantics.compiler.methods import call_method
+from conclave.semantics.compiler.symbolic_values import (
     NONE,
     Cases,
     Closure,
@@ -24,21 +31,14 @@ from conclave.compiler.symbolic_values import (
     Text,
     Value,
 )
-from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend import core
-from conclave.frontend.core import Node
-from conclave.frontend.library import is_tabulated, lower_call
-from conclave.frontend.names import foreign_call
-from conclave.frontend.source import is_foreign
-from conclave.language import timers
-from conclave.language.data import types
-from conclave.language.data.data_types import is_record_class
-from conclave.language.data.domains import Record
-from conclave.language.model import Model
-from conclave.language.tables import NO_KEY, Table, look_up
-from conclave.language.timers import bound_timers
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.tabulation import is_enumerable, positional_call, tabulate
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.frontend.library import is_tabulated, lower_call
+from conclave.semantics.frontend.names import foreign_call
+from conclave.semantics.frontend.source import is_foreign
+from conclave.semantics.transitions.expr import Expr
 
 _NETWORK_PARAMETERS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
 

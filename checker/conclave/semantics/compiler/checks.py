@@ -7,16 +7,16 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.class_body import defined_twice, never_called
-from conclave.frontend.lowering import lower
-from conclave.frontend.names import ForeignCall, functions_used, name_mistakes
-from conclave.frontend.source import expression_at, source_of
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import when, within
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.frontend.class_body import defined_twice, never_called
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.frontend.names import ForeignCall, functions_used, name_mistakes
+from conclave.semantics.frontend.source import expression_at, source_of
+from conclave.semantics.transitions.system import TransitionSystem
 
 _CHECKED: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
 """Results of ``_check_function``, by model and function. Properties share many callees."""

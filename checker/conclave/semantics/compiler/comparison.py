@@ -6,7 +6,9 @@ from collections import Counter, OrderedDict
 from enum import EnumMeta
 from typing import Any
 
-from conclave.compiler.conversion import (
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, WideSetType
+from conclave.semantics.compiler.conversion import (
     ConversionError,
     count_present,
     elements_of,
@@ -15,8 +17,8 @@ from conclave.compiler.conversion import (
     possible_ordinals,
     set_type,
 )
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import (
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import (
     base_type,
     describe,
     enum_of,
@@ -30,8 +32,8 @@ from conclave.compiler.kinds import (
     is_set_literal,
     is_string,
 )
-from conclave.compiler.sequences import dense, select_entries
-from conclave.compiler.special_methods import (
+from conclave.semantics.compiler.sequences import dense, select_entries
+from conclave.semantics.compiler.special_methods import (
     AS_KEY,
     ORDER,
     as_builtin,
@@ -41,9 +43,18 @@ from conclave.compiler.special_methods import (
     require_consistent_hash,
     require_hashable,
 )
-from conclave.compiler.symbolic_values import NOTHING, Aggregate, Alias, Cases, LocalSetType, Opaque, Static, Value
-from conclave.compiler.tabulation import possible_values, tabulate
-from conclave.compiler.typed_values import (
+from conclave.semantics.compiler.symbolic_values import (
+    NOTHING,
+    Aggregate,
+    Alias,
+    Cases,
+    LocalSetType,
+    Opaque,
+    Static,
+    Value,
+)
+from conclave.semantics.compiler.tabulation import possible_values, tabulate
+from conclave.semantics.compiler.typed_values import (
     field_of,
     from_plain,
     integer,
@@ -53,10 +64,8 @@ from conclave.compiler.typed_values import (
     truth,
     unwrap,
 )
-from conclave.frontend.core import Node
-from conclave.language.data import types
-from conclave.language.data.data_types import ClassType, WideSetType
-from conclave.transitions.expr import Expr
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""

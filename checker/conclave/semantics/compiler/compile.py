@@ -21,31 +21,6 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, UsageError
-from conclave.compiler.checks import (
-    blame_model,
-    check_some_node_is_up,
-    demote_to_warnings,
-    mistakes_in,
-    mistakes_in_source,
-)
-from conclave.compiler.context import Cells, Context
-from conclave.compiler.dead_counters import DeadCounterRead, DeadCounters, all_predicates, temporal_predicates
-from conclave.compiler.environment import is_stalled, is_up
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.execute import execute_function
-from conclave.compiler.kinds import describe, is_none
-from conclave.compiler.known_bits import KnownBitsTerms
-from conclave.compiler.meter import Meter
-from conclave.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
-from conclave.compiler.packing import bag_add, slot_content, unpack
-from conclave.compiler.pruning import Pruner
-from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import NOTHING, Place, SelfReference, Value
-from conclave.compiler.timed_steps import TimedSteps, UntimedCutOff
-from conclave.compiler.truth_tests import check_result
-from conclave.compiler.typed_values import as_rule_value, bool_leaves, constant, from_plain, truth, typed_leaves
-from conclave.frontend import core
-from conclave.frontend.lowering import lower
 from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
@@ -60,14 +35,46 @@ from conclave.language.properties import Property, Scope, invariants_of, is_chec
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument
 from conclave.language.timeouts.expansion import DUE, is_timed
-from conclave.runs.horizon import HORIZONS, at_horizon
-from conclave.runs.limits import Limit
-from conclave.runs.property_selection import step_and_reachability_properties
-from conclave.runs.starved_timeouts import must_expire, timeout_runs
-from conclave.runs.step_properties import EveryStep
-from conclave.transitions.execution_log import RuleExecution
-from conclave.transitions.expr import Expr, Sort, Terms
-from conclave.transitions.system import Cell, CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
+from conclave.semantics.compiler.checks import (
+    blame_model,
+    check_some_node_is_up,
+    demote_to_warnings,
+    mistakes_in,
+    mistakes_in_source,
+)
+from conclave.semantics.compiler.context import Cells, Context
+from conclave.semantics.compiler.dead_counters import DeadCounterRead, DeadCounters, all_predicates, temporal_predicates
+from conclave.semantics.compiler.environment import is_stalled, is_up
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.execute import execute_function
+from conclave.semantics.compiler.kinds import describe, is_none
+from conclave.semantics.compiler.known_bits import KnownBitsTerms
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
+from conclave.semantics.compiler.packing import bag_add, slot_content, unpack
+from conclave.semantics.compiler.pruning import Pruner
+from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
+from conclave.semantics.compiler.symbolic_values import NOTHING, Place, SelfReference, Value
+from conclave.semantics.compiler.timed_steps import TimedSteps, UntimedCutOff
+from conclave.semantics.compiler.truth_tests import check_result
+from conclave.semantics.compiler.typed_values import (
+    as_rule_value,
+    bool_leaves,
+    constant,
+    from_plain,
+    truth,
+    typed_leaves,
+)
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.interpreter.horizon import HORIZONS, at_horizon
+from conclave.semantics.requests.property_selection import step_and_reachability_properties
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.traces.starved_timeouts import must_expire, timeout_runs
+from conclave.semantics.traces.step_properties import EveryStep
+from conclave.semantics.transitions.execution_log import RuleExecution
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.system import Cell, CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
 
 _MIN_SPARSE_SET = 16
 """The elements of a set of records are tracked one by one if its type allows at least this many."""
@@ -595,7 +602,7 @@ class Compiler:
         """Compile a state property, or a step property over ``steps``."""
         if not isinstance(prop.function, EveryStep):
             return self.predicate(prop.name, prop.function)
-        from conclave.compiler.step_properties import step_predicate
+        from conclave.semantics.compiler.step_properties import step_predicate
 
         if not demote_to_warnings(self.model, mistakes := mistakes_in(self.model, [prop.function.method])):
             raise combine_mistakes(mistakes)

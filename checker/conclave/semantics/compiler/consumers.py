@@ -11,17 +11,17 @@ from dataclasses import replace
 from itertools import permutations
 from typing import Any
 
-from conclave.compiler import dicts
-from conclave.compiler.comparison import equal
-from conclave.compiler.context import Footprint, interferes, recording
-from conclave.compiler.conversion import NO_ORDER, SORT_REMEDY
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import Filler, is_ordered, to_list, visit
-from conclave.compiler.kinds import cases_of, is_iterator, is_mapping, is_set
-from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method
-from conclave.frontend.core import Node
 from conclave.language.data.values import STOP_WHEN_COVERED
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import dicts
+from conclave.semantics.compiler.comparison import equal
+from conclave.semantics.compiler.context import Footprint, interferes, recording
+from conclave.semantics.compiler.conversion import NO_ORDER, SORT_REMEDY
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import Filler, is_ordered, to_list, visit
+from conclave.semantics.compiler.kinds import cases_of, is_iterator, is_mapping, is_set
+from conclave.semantics.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 _FILLING = ("extend", "update", "difference_update")
 _SET_METHODS = ("union", "intersection", "difference", "symmetric_difference", "issubset", "issuperset", "isdisjoint")

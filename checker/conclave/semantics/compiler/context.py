@@ -10,16 +10,16 @@ from operator import is_
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.compiler.conversion import choose
-from conclave.compiler.meter import Meter
-from conclave.compiler.symbolic_values import Aggregate, Box, Place, Value
-from conclave.compiler.typed_values import bool_leaves, constant_leaf, leaf_expr
-from conclave.frontend.core import Node
 from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf, Type
-from conclave.runs.limits import Limit
-from conclave.transitions.execution_log import Reached, ReachedCall
-from conclave.transitions.expr import Expr, Op, Sort, Terms, subterms
-from conclave.transitions.system import Cell, Check, SentMessage
+from conclave.semantics.compiler.conversion import choose
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.symbolic_values import Aggregate, Box, Place, Value
+from conclave.semantics.compiler.typed_values import bool_leaves, constant_leaf, leaf_expr
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.transitions.execution_log import Reached, ReachedCall
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, subterms
+from conclave.semantics.transitions.system import Cell, Check, SentMessage
 
 
 @dataclass

@@ -8,10 +8,22 @@ from itertools import product, zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_set, is_set_literal, without_optional
-from conclave.compiler.known_bits import known_bits
-from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType, user_attributes
+from conclave.language.data.types import Type
+from conclave.semantics.compiler.kinds import (
+    cases_of,
+    describe,
+    has_type,
+    is_none,
+    is_set,
+    is_set_literal,
+    without_optional,
+)
+from conclave.semantics.compiler.known_bits import known_bits
+from conclave.semantics.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
+from conclave.semantics.compiler.symbolic_values import (
     LIST,
     NOTHING,
     SET,
@@ -23,7 +35,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     from_cases,
 )
-from conclave.compiler.typed_values import (
+from conclave.semantics.compiler.typed_values import (
     constant,
     field_of,
     first_value,
@@ -33,11 +45,7 @@ from conclave.compiler.typed_values import (
     scalar_index,
     unwrap,
 )
-from conclave.language.data import types
-from conclave.language.data.counters import counters_in
-from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType, user_attributes
-from conclave.language.data.types import Type
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Terms
 
 CheckCallback = Callable[[Expr, str], None]
 """Receives a condition that a conversion requires, and the message for its violation."""

@@ -8,15 +8,15 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.compiler.context import Cells, Context
-from conclave.compiler.environment import never_returns
-from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.typed_values import constant
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model
-from conclave.runs.property_selection import state_properties, temporal_properties
-from conclave.transitions.expr import Expr, Op, Sort, cell_of, postorder
-from conclave.transitions.substitution import substitute
+from conclave.semantics.compiler.context import Cells, Context
+from conclave.semantics.compiler.environment import never_returns
+from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
+from conclave.semantics.compiler.typed_values import constant
+from conclave.semantics.requests.property_selection import state_properties, temporal_properties
+from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, postorder
+from conclave.semantics.transitions.substitution import substitute
 
 _NO_CELLS: frozenset[int] = frozenset()
 

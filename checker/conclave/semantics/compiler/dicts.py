@@ -8,17 +8,24 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from conclave.compiler import parts
-from conclave.compiler.comparison import equal, matches_of, to_map_key
-from conclave.compiler.conversion import SORT_REMEDY, ConversionError, convert, singleton
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
-from conclave.compiler.kinds import describe, has_type, is_dict, is_mapping, is_none, is_sequence
-from conclave.compiler.lists import constant_key
-from conclave.compiler.sequences import select_entries, sliced
-from conclave.compiler.sorting import sort_elements
-from conclave.compiler.special_methods import AS_KEY, SEQUENCE, as_builtin, require_consistent_hash, require_hashable
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.semantics.compiler import parts
+from conclave.semantics.compiler.comparison import equal, matches_of, to_map_key
+from conclave.semantics.compiler.conversion import SORT_REMEDY, ConversionError, convert, singleton
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
+from conclave.semantics.compiler.kinds import describe, has_type, is_dict, is_mapping, is_none, is_sequence
+from conclave.semantics.compiler.lists import constant_key
+from conclave.semantics.compiler.sequences import select_entries, sliced
+from conclave.semantics.compiler.sorting import sort_elements
+from conclave.semantics.compiler.special_methods import (
+    AS_KEY,
+    SEQUENCE,
+    as_builtin,
+    require_consistent_hash,
+    require_hashable,
+)
+from conclave.semantics.compiler.symbolic_values import (
     DICT,
     NONE,
     NOTHING,
@@ -31,10 +38,9 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.typed_values import integer, scalar_index
-from conclave.frontend.core import Builtin, Node
-from conclave.language.data import types
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.typed_values import integer, scalar_index
+from conclave.semantics.frontend.core import Builtin, Node
+from conclave.semantics.transitions.expr import Expr
 
 
 def _key_matches(evaluator: Evaluator, table: Aggregate, key: Any, node: Node) -> list[Expr]:

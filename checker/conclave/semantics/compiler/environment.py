@@ -2,15 +2,15 @@
 
 from typing import Any
 
-from conclave.compiler import parts
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import has_type
-from conclave.compiler.symbolic_values import SelfReference, Value
-from conclave.compiler.typed_values import scalar_index
-from conclave.frontend.core import Node
-from conclave.frontend.lowering import lower
 from conclave.language.data import types
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import parts
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import has_type
+from conclave.semantics.compiler.symbolic_values import SelfReference, Value
+from conclave.semantics.compiler.typed_values import scalar_index
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.transitions.expr import Expr
 
 
 def in_range(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:

@@ -6,15 +6,18 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
-from conclave.compiler.attributes import attribute
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.functions import BUILTINS
-from conclave.compiler.iteration import generator, to_list
-from conclave.compiler.iterators import fixed_arguments
-from conclave.compiler.kinds import has_type, is_iterator
-from conclave.compiler.reductions import reduce
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.data.domains import Record
+from conclave.language.data.lifted_bounds import is_counted
+from conclave.semantics.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
+from conclave.semantics.compiler.attributes import attribute
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.functions import BUILTINS
+from conclave.semantics.compiler.iteration import generator, to_list
+from conclave.semantics.compiler.iterators import fixed_arguments
+from conclave.semantics.compiler.kinds import has_type, is_iterator
+from conclave.semantics.compiler.reductions import reduce
+from conclave.semantics.compiler.symbolic_values import (
     DICT,
     NOTHING,
     Aggregate,
@@ -27,13 +30,10 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.truth_tests import check_condition
-from conclave.compiler.typed_values import from_plain, truth, unwrap
-from conclave.frontend import core
-from conclave.language.data import types
-from conclave.language.data.domains import Record
-from conclave.language.data.lifted_bounds import is_counted
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.truth_tests import check_condition
+from conclave.semantics.compiler.typed_values import from_plain, truth, unwrap
+from conclave.semantics.frontend import core
+from conclave.semantics.transitions.expr import Expr
 
 
 def _outer(evaluator: Evaluator, node: core.Outer, frame: Frame) -> Any:

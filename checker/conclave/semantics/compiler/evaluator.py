@@ -13,9 +13,15 @@ from dataclasses import replace
 from typing import Any, Self
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.compiler.aliases import Aliases
-from conclave.compiler.context import Change, Context
-from conclave.compiler.conversion import (
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
+from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.model import Model
+from conclave.language.params import Parameter
+from conclave.semantics.compiler.aliases import Aliases
+from conclave.semantics.compiler.context import Change, Context
+from conclave.semantics.compiler.conversion import (
     NO_ORDER,
     SORT_REMEDY,
     ConversionError,
@@ -26,9 +32,9 @@ from conclave.compiler.conversion import (
     member_number,
     merge_cases,
 )
-from conclave.compiler.kinds import describe, has_type, is_instance_type, is_none, without_optional
-from conclave.compiler.loop_limits import NestedLoops
-from conclave.compiler.symbolic_values import (
+from conclave.semantics.compiler.kinds import describe, has_type, is_instance_type, is_none, without_optional
+from conclave.semantics.compiler.loop_limits import NestedLoops
+from conclave.semantics.compiler.symbolic_values import (
     NONE,
     NOTHING,
     SET,
@@ -45,16 +51,10 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
-from conclave.frontend.core import Expression, Node, Target, WouldRaise
-from conclave.language.data import types
-from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
-from conclave.language.data.domains import Domain
-from conclave.language.diagnostics.warnings import ModelWarning, warn
-from conclave.language.model import Model
-from conclave.language.params import Parameter
-from conclave.runs.limits import Limit, LimitKind
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
+from conclave.semantics.frontend.core import Expression, Node, Target, WouldRaise
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.transitions.expr import Expr
 
 _MIN_CACHED_ITEMS = 64
 """A constant collection of this size is converted only once."""

@@ -11,16 +11,17 @@ from typing import Any
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.stack import deep_stack
-from conclave.compiler import assignments, subscripts
-from conclave.compiler.context import Fork
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import has_python_order, is_ordered, visit
-from conclave.compiler.kinds import has_type, is_iterator, is_none
-from conclave.compiler.local_variables import Names, merge_names
-from conclave.compiler.loop_limits import RunningStates
-from conclave.compiler.sequences import require_order
-from conclave.compiler.set_order import OrderCheck
-from conclave.compiler.symbolic_values import (
+from conclave.language.data.types import BoolType
+from conclave.semantics.compiler import assignments, subscripts
+from conclave.semantics.compiler.context import Fork
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import has_python_order, is_ordered, visit
+from conclave.semantics.compiler.kinds import has_type, is_iterator, is_none
+from conclave.semantics.compiler.local_variables import Names, merge_names
+from conclave.semantics.compiler.loop_limits import RunningStates
+from conclave.semantics.compiler.sequences import require_order
+from conclave.semantics.compiler.set_order import OrderCheck
+from conclave.semantics.compiler.symbolic_values import (
     BOX_NUMBERS,
     NONE,
     NOTHING,
@@ -31,13 +32,12 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
-from conclave.frontend import core
-from conclave.frontend.binding import bind, default_of
-from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
-from conclave.frontend.lowering import lower
-from conclave.language.data.types import BoolType
-from conclave.transitions.expr import Expr, Sort, TooLarge
+from conclave.semantics.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.binding import bind, default_of
+from conclave.semantics.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.transitions.expr import Expr, Sort, TooLarge
 
 Jumps = list[tuple[Expr, Names]]
 """The paths that left a block early, each with its local variables at that point."""

@@ -10,14 +10,14 @@ from collections.abc import Callable, Sequence
 from itertools import product
 from typing import Any
 
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import has_type, is_deque, is_dict, is_sequence
-from conclave.compiler.special_methods import custom_method
-from conclave.compiler.symbolic_values import Aggregate, Alias, Cases, Opaque, Static, Text, Value
-from conclave.compiler.tabulation import MAX_ROWS, Rows, expand_cases, guarded_rows, tabulate_rows
-from conclave.compiler.typed_values import unwrap
-from conclave.frontend.core import Node
 from conclave.language.data import types
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import has_type, is_deque, is_dict, is_sequence
+from conclave.semantics.compiler.special_methods import custom_method
+from conclave.semantics.compiler.symbolic_values import Aggregate, Alias, Cases, Opaque, Static, Text, Value
+from conclave.semantics.compiler.tabulation import MAX_ROWS, Rows, expand_cases, guarded_rows, tabulate_rows
+from conclave.semantics.compiler.typed_values import unwrap
+from conclave.semantics.frontend.core import Node
 
 
 class _Object:

@@ -8,13 +8,17 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from conclave.compiler import dicts, iterators, records
-from conclave.compiler.attributes import attribute
-from conclave.compiler.conversion import ConversionError, as_set
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.formatting import format_values
-from conclave.compiler.iteration import to_list, visit
-from conclave.compiler.kinds import (
+from conclave.language.data import types
+from conclave.language.data.data_types import WideSetType
+from conclave.language.data.lifted_bounds import is_lifted
+from conclave.language.rules import IGNORES_BOUNDS
+from conclave.semantics.compiler import dicts, iterators, records
+from conclave.semantics.compiler.attributes import attribute
+from conclave.semantics.compiler.conversion import ConversionError, as_set
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.formatting import format_values
+from conclave.semantics.compiler.iteration import to_list, visit
+from conclave.semantics.compiler.kinds import (
     describe,
     enum_of,
     has_type,
@@ -24,19 +28,25 @@ from conclave.compiler.kinds import (
     is_set_literal,
     is_string,
 )
-from conclave.compiler.queues import size_of
-from conclave.compiler.sequences import require_order
-from conclave.compiler.special_methods import SEQUENCE, as_builtin, classes_of, dispatch
-from conclave.compiler.symbolic_values import DICT, NONE, NOTHING, Aggregate, Cases, Static, Stream, Text, Value
-from conclave.compiler.tabulation import tabulate
-from conclave.compiler.typed_values import from_plain, integer, truth, unwrap
-from conclave.frontend.core import Builtin
-from conclave.language.data import types
-from conclave.language.data.data_types import WideSetType
-from conclave.language.data.lifted_bounds import is_lifted
-from conclave.language.rules import IGNORES_BOUNDS
-from conclave.runs.limits import Limit, LimitKind
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.queues import size_of
+from conclave.semantics.compiler.sequences import require_order
+from conclave.semantics.compiler.special_methods import SEQUENCE, as_builtin, classes_of, dispatch
+from conclave.semantics.compiler.symbolic_values import (
+    DICT,
+    NONE,
+    NOTHING,
+    Aggregate,
+    Cases,
+    Static,
+    Stream,
+    Text,
+    Value,
+)
+from conclave.semantics.compiler.tabulation import tabulate
+from conclave.semantics.compiler.typed_values import from_plain, integer, truth, unwrap
+from conclave.semantics.frontend.core import Builtin
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.transitions.expr import Expr
 
 
 def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:

@@ -15,16 +15,16 @@ import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, ModelMistake
-from conclave.compiler.compile import Compiler
-from conclave.compiler.dead_counters import DeadCounterRead
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.initial_values import InitialKind, InitialValues
 from conclave.language.diagnostics.warnings import with_own_warnings
 from conclave.language.model import Model, State
-from conclave.transitions.batch import Column, Rows
-from conclave.transitions.expr import Op, subterms
-from conclave.transitions.intervals import Boxes, Interval
+from conclave.semantics.compiler.compile import Compiler
+from conclave.semantics.compiler.dead_counters import DeadCounterRead
+from conclave.semantics.transitions.batch import Column, Rows
+from conclave.semantics.transitions.expr import Op, subterms
+from conclave.semantics.transitions.intervals import Boxes, Interval
 
 MAX_CANDIDATES = 500_000
 MAX_WORK = 1_000_000_000

@@ -9,11 +9,13 @@ from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.comparison import Entries, entries_of, equals_any
-from conclave.compiler.context import unrecorded
-from conclave.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import (
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.semantics.compiler.comparison import Entries, entries_of, equals_any
+from conclave.semantics.compiler.context import unrecorded
+from conclave.semantics.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import (
     cases_of,
     describe,
     enum_of,
@@ -25,9 +27,9 @@ from conclave.compiler.kinds import (
     is_set_literal,
     is_string,
 )
-from conclave.compiler.packing import packed_elements, unpack
-from conclave.compiler.special_methods import as_builtin, custom_method, dispatch
-from conclave.compiler.symbolic_values import (
+from conclave.semantics.compiler.packing import packed_elements, unpack
+from conclave.semantics.compiler.special_methods import as_builtin, custom_method, dispatch
+from conclave.semantics.compiler.symbolic_values import (
     BOX_NUMBERS,
     LIST,
     NOTHING,
@@ -44,13 +46,11 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.typed_values import from_plain, truth
-from conclave.frontend import core
-from conclave.frontend.core import Node
-from conclave.language.data import types
-from conclave.language.data.counters import counters_in
-from conclave.transitions.expr import Expr, Sort
-from conclave.transitions.substitution import substitute_each
+from conclave.semantics.compiler.typed_values import from_plain, truth
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Sort
+from conclave.semantics.transitions.substitution import substitute_each
 
 MIN_GENERIC_SCAN = 4
 """A queue or bag with fewer slots is scanned element by element."""

@@ -10,11 +10,11 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from conclave.compiler.comparison import Entries
-from conclave.compiler.context import interferes, recording
-from conclave.compiler.conversion import count_present
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import (
+from conclave.semantics.compiler.comparison import Entries
+from conclave.semantics.compiler.context import interferes, recording
+from conclave.semantics.compiler.conversion import count_present
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import (
     Visitor,
     WantsMore,
     has_item_writes,
@@ -25,14 +25,14 @@ from conclave.compiler.iteration import (
     to_list,
     visit,
 )
-from conclave.compiler.kinds import cases_of, is_iterator, is_none, is_sequence, is_set
-from conclave.compiler.sequences import at_rank, dense, require_order
-from conclave.compiler.special_methods import SEQUENCE, as_builtin
-from conclave.compiler.symbolic_values import BOX_NUMBERS, LIST, NOTHING, Aggregate, Box, Static, Stream
-from conclave.compiler.tabulation import guarded_rows
-from conclave.compiler.typed_values import integer
-from conclave.frontend.core import Builtin, Node
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.kinds import cases_of, is_iterator, is_none, is_sequence, is_set
+from conclave.semantics.compiler.sequences import at_rank, dense, require_order
+from conclave.semantics.compiler.special_methods import SEQUENCE, as_builtin
+from conclave.semantics.compiler.symbolic_values import BOX_NUMBERS, LIST, NOTHING, Aggregate, Box, Static, Stream
+from conclave.semantics.compiler.tabulation import guarded_rows
+from conclave.semantics.compiler.typed_values import integer
+from conclave.semantics.frontend.core import Builtin, Node
+from conclave.semantics.transitions.expr import Expr
 
 
 def constant_int(evaluator: Evaluator, value: Any, role: str, node: Node) -> int:

@@ -4,7 +4,10 @@ from collections.abc import Sequence
 from enum import Enum
 from typing import Any
 
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType
+from conclave.language.data.types import Type
+from conclave.semantics.compiler.symbolic_values import (
     Aggregate,
     Alias,
     Box,
@@ -21,10 +24,7 @@ from conclave.compiler.symbolic_values import (
     Text,
     Value,
 )
-from conclave.language.data import types
-from conclave.language.data.data_types import ClassType, LiteralType, UnionType
-from conclave.language.data.types import Type
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Terms
 
 _MAX_CASES_SHOWN = 4
 

@@ -3,7 +3,7 @@
 from itertools import accumulate
 from typing import NamedTuple
 
-from conclave.transitions.expr import Expr, Op, Terms, postorder
+from conclave.semantics.transitions.expr import Expr, Op, Terms, postorder
 
 
 class KnownBits(NamedTuple):

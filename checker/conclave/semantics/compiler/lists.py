@@ -5,19 +5,19 @@ from dataclasses import replace
 from itertools import accumulate, pairwise
 from typing import Any, TypeGuard
 
-from conclave.compiler import sequences
-from conclave.compiler.comparison import Entries, matches_of
-from conclave.compiler.conversion import count_present
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import has_type, is_deque
-from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
-from conclave.compiler.sorting import sort_elements
-from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend.core import Node
 from conclave.language.data.types import EnumType, IntType
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import sequences
+from conclave.semantics.compiler.comparison import Entries, matches_of
+from conclave.semantics.compiler.conversion import count_present
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import has_type, is_deque
+from conclave.semantics.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
+from conclave.semantics.compiler.sorting import sort_elements
+from conclave.semantics.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 
 def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Aggregate]:

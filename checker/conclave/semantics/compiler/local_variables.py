@@ -4,11 +4,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import NOTHING, Alias, Cases, Frame, Poison
-from conclave.frontend.core import Local
 from conclave.language.model import did_you_mean
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.symbolic_values import NOTHING, Alias, Cases, Frame, Poison
+from conclave.semantics.frontend.core import Local
+from conclave.semantics.transitions.expr import Expr
 
 Names = dict[str, Any]
 

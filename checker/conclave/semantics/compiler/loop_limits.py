@@ -6,9 +6,9 @@ from itertools import product
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.core import Node
-from conclave.transitions.evaluate_expr import value_of
-from conclave.transitions.expr import Expr, Op, Terms, cell_of
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.evaluate_expr import value_of
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 
 MAX_NESTED_ITERATIONS = 2_000_000
 """Limit for one step or property. Unrolling this many iterations takes minutes."""

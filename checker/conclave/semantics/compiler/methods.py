@@ -8,17 +8,17 @@ from functools import cache
 from typing import Any
 
 from conclave.base.annotations import signature_of
-from conclave.compiler import dicts, lists, queues, records, sets
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.formatting import format_values
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import describe, has_type, is_string
-from conclave.compiler.special_methods import tabulate_checked
-from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text
-from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
-from conclave.frontend.core import Node
 from conclave.language.data import types
 from conclave.language.model import did_you_mean
+from conclave.semantics.compiler import dicts, lists, queues, records, sets
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.formatting import format_values
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import describe, has_type, is_string
+from conclave.semantics.compiler.special_methods import tabulate_checked
+from conclave.semantics.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text
+from conclave.semantics.compiler.tabulation import is_enumerable, positional_call, tabulate
+from conclave.semantics.frontend.core import Node
 
 
 def _replace(evaluator: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:

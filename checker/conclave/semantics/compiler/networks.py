@@ -7,18 +7,18 @@ from functools import partial
 from itertools import permutations
 from typing import Any
 
-from conclave.compiler.environment import in_range, is_deliverable
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.packing import pack
-from conclave.compiler.parts import element
-from conclave.compiler.queues import push, put, size_of
-from conclave.compiler.symbolic_values import NONE, Method, Place, Value
-from conclave.compiler.typed_values import first_value, from_plain, integer, scalar_index
-from conclave.frontend.core import Node
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.network import Links, Order, monotonic_query_error
-from conclave.transitions.expr import Expr
-from conclave.transitions.system import SentMessage
+from conclave.semantics.compiler.environment import in_range, is_deliverable
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.packing import pack
+from conclave.semantics.compiler.parts import element
+from conclave.semantics.compiler.queues import push, put, size_of
+from conclave.semantics.compiler.symbolic_values import NONE, Method, Place, Value
+from conclave.semantics.compiler.typed_values import first_value, from_plain, integer, scalar_index
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import SentMessage
 
 _ARITIES = {"send": 3, "between": 2, "count": 2, "drop": 2}
 

@@ -10,20 +10,20 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.compiler.context import Cells, Context
-from conclave.compiler.environment import never_returns
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.packing import pack, queue_of, slot_content, unpack
-from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import Value
-from conclave.compiler.typed_values import constant, field_of, first_value, map_values, unwrap
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
 from conclave.language.data.counters import CounterVariable, counter_minima, counter_types, counters_in
 from conclave.language.data.types import CounterType
 from conclave.language.model import Model
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import LinkNormalizer, Normalizer
+from conclave.semantics.compiler.context import Cells, Context
+from conclave.semantics.compiler.environment import never_returns
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.packing import pack, queue_of, slot_content, unpack
+from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
+from conclave.semantics.compiler.symbolic_values import Value
+from conclave.semantics.compiler.typed_values import constant, field_of, first_value, map_values, unwrap
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import LinkNormalizer, Normalizer
 
 
 class _Occurrence(NamedTuple):

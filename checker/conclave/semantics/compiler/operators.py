@@ -8,12 +8,13 @@ from functools import partial
 from types import UnionType
 from typing import Any
 
-from conclave.compiler import dicts, sets
-from conclave.compiler.comparison import comparable_pair
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.formatting import format_values
-from conclave.compiler.iteration import require_unrollable, to_list
-from conclave.compiler.kinds import (
+from conclave.language.data import types
+from conclave.semantics.compiler import dicts, sets
+from conclave.semantics.compiler.comparison import comparable_pair
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.formatting import format_values
+from conclave.semantics.compiler.iteration import require_unrollable, to_list
+from conclave.semantics.compiler.kinds import (
     describe,
     has_type,
     is_counter,
@@ -24,15 +25,14 @@ from conclave.compiler.kinds import (
     is_set,
     is_string,
 )
-from conclave.compiler.methods import require_string
-from conclave.compiler.records import copy_object
-from conclave.compiler.special_methods import as_builtin, dispatch
-from conclave.compiler.symbolic_values import Aggregate, Cases, Opaque, Static, Text, Value
-from conclave.compiler.tabulation import is_enumerable, tabulate
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend.core import Node
-from conclave.language.data import types
-from conclave.transitions.expr import Expr, Terms, TooLarge
+from conclave.semantics.compiler.methods import require_string
+from conclave.semantics.compiler.records import copy_object
+from conclave.semantics.compiler.special_methods import as_builtin, dispatch
+from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Opaque, Static, Text, Value
+from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Terms, TooLarge
 
 _BINARY: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,

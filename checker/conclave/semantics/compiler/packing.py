@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.symbolic_values import Value
-from conclave.compiler.typed_values import typed_leaves
 from conclave.language.data.types import FifoLeaf, FifoType, Type
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.compiler.symbolic_values import Value
+from conclave.semantics.compiler.typed_values import typed_leaves
+from conclave.semantics.transitions.expr import Expr, Terms
 
 _SLOTS_PER_DEADLINE_CHECK = 1000
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import Alias, Place, Value
-from conclave.compiler.typed_values import field_of, map_values
-from conclave.frontend.core import Node
 from conclave.language.data import types
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.symbolic_values import Alias, Place, Value
+from conclave.semantics.compiler.typed_values import field_of, map_values
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 
 def field(evaluator: Evaluator, base: Any, k: int, node: Node) -> Any:

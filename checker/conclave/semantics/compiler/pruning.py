@@ -14,7 +14,7 @@ from operator import attrgetter
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Rule
 from conclave.language.steps import Argument
-from conclave.runs.scope_text import belongs_to_environment
+from conclave.semantics.results.scope_text import belongs_to_environment
 
 MIN_INSTANCES = 1000
 """A rule with fewer instances is not divided into groups."""

@@ -4,15 +4,15 @@ from collections.abc import Callable
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.compiler import lists
-from conclave.compiler.conversion import count_present
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
-from conclave.compiler.sequences import SliceBounds, from_end, in_slice, select_entries
-from conclave.compiler.symbolic_values import NONE, Box, Place, Value
-from conclave.frontend.core import Node
 from conclave.language.data import types
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import lists
+from conclave.semantics.compiler.conversion import count_present
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
+from conclave.semantics.compiler.sequences import SliceBounds, from_end, in_slice, select_entries
+from conclave.semantics.compiler.symbolic_values import NONE, Box, Place, Value
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 
 def size_of(evaluator: Evaluator, value: Value) -> Expr:

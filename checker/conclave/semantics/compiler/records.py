@@ -8,15 +8,6 @@ from types import UnionType
 from typing import Any, get_args
 
 from conclave.base.annotations import signature_of
-from conclave.compiler import dicts
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import describe, has_type, is_none
-from conclave.compiler.special_methods import as_builtin, classes_of, unsupported
-from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, LocalSetType, Opaque, Place, Static, Value
-from conclave.compiler.tabulation import positional_call, tabulate
-from conclave.compiler.typed_values import first_value, from_index, from_plain, instance, to_builtin, unwrap
-from conclave.frontend.core import Node
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.data_types import (
@@ -30,7 +21,26 @@ from conclave.language.data.data_types import (
     user_attributes,
 )
 from conclave.language.model import did_you_mean
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import dicts
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import describe, has_type, is_none
+from conclave.semantics.compiler.special_methods import as_builtin, classes_of, unsupported
+from conclave.semantics.compiler.symbolic_values import (
+    Aggregate,
+    Alias,
+    Box,
+    Cases,
+    LocalSetType,
+    Opaque,
+    Place,
+    Static,
+    Value,
+)
+from conclave.semantics.compiler.tabulation import positional_call, tabulate
+from conclave.semantics.compiler.typed_values import first_value, from_index, from_plain, instance, to_builtin, unwrap
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 _COPY_HOOKS = [
     f"__{name}__" for name in ["copy", "deepcopy", "reduce", "reduce_ex", "getstate", "setstate", "getnewargs", "new"]

@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from conclave.compiler import dicts, sets
-from conclave.compiler.comparison import Entries
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import reject_map, scanning, to_list, visit
-from conclave.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
-from conclave.compiler.operators import binary
-from conclave.compiler.sequences import require_order
-from conclave.compiler.sorting import extreme, sort_elements
-from conclave.compiler.special_methods import custom_method
-from conclave.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
-from conclave.compiler.truth_tests import check_condition
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend.core import Reduce
 from conclave.language.data import types
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler import dicts, sets
+from conclave.semantics.compiler.comparison import Entries
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import reject_map, scanning, to_list, visit
+from conclave.semantics.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
+from conclave.semantics.compiler.operators import binary
+from conclave.semantics.compiler.sequences import require_order
+from conclave.semantics.compiler.sorting import extreme, sort_elements
+from conclave.semantics.compiler.special_methods import custom_method
+from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
+from conclave.semantics.compiler.truth_tests import check_condition
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend.core import Reduce
+from conclave.semantics.transitions.expr import Expr
 
 
 def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Any
 
-from conclave.compiler.conversion import SORT_REMEDY, count_present
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import describe
-from conclave.compiler.symbolic_values import NOTHING, Aggregate
-from conclave.frontend.core import Node
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.compiler.conversion import SORT_REMEDY, count_present
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import describe
+from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Terms
 
 
 def require_order(is_ordered: bool, node: Node) -> None:

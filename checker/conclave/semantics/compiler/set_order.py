@@ -11,11 +11,11 @@ from functools import lru_cache
 from itertools import product
 from typing import Any
 
-from conclave.compiler.context import READ, WRITE, Footprint
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import is_set, is_string
-from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
-from conclave.frontend import core
+from conclave.semantics.compiler.context import READ, WRITE, Footprint
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import is_set, is_string
+from conclave.semantics.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
+from conclave.semantics.frontend import core
 
 _COMMUTING_OPERATORS = ("+", "-", "*", "|", "&", "^")
 """Two updates ``x op= a`` and ``x op= b`` with one of these operators have the same result in either order."""

@@ -10,19 +10,19 @@ from collections.abc import Callable
 from functools import partial, reduce
 from typing import Any
 
-from conclave.compiler.comparison import Entries, as_masks, contains, entries_of, is_subset
-from conclave.compiler.conversion import ConversionError, possible_ordinals, to_bit_set, with_element
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import to_list
-from conclave.compiler.kinds import describe, is_declared, is_none
-from conclave.compiler.sequences import element, select_entries
-from conclave.compiler.special_methods import lookup_key, require_consistent_hash, require_hashable
-from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Value
-from conclave.compiler.typed_values import first_value, ordinal_of, truth
-from conclave.frontend.core import Node
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
-from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.compiler.comparison import Entries, as_masks, contains, entries_of, is_subset
+from conclave.semantics.compiler.conversion import ConversionError, possible_ordinals, to_bit_set, with_element
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import describe, is_declared, is_none
+from conclave.semantics.compiler.sequences import element, select_entries
+from conclave.semantics.compiler.special_methods import lookup_key, require_consistent_hash, require_hashable
+from conclave.semantics.compiler.symbolic_values import NONE, SET, Aggregate, Value
+from conclave.semantics.compiler.typed_values import first_value, ordinal_of, truth
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
 
 
 def _members(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:

@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
-from conclave.compiler.meter import Meter, metered
 from conclave.language.classes.model_state import FEW_COMBINATIONS
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
-from conclave.transitions.system import MAX_INITIAL, count_initial
+from conclave.semantics.compiler.meter import Meter, metered
+from conclave.semantics.transitions.system import MAX_INITIAL, count_initial
 
 if TYPE_CHECKING:
-    from conclave.compiler.initial_candidates import Candidates
+    from conclave.semantics.compiler.initial_candidates import Candidates
 
 MAX_INSTANCES = 250_000
 """Limit on the instances of one rule."""
@@ -89,7 +89,7 @@ def initial_candidates(model: Model) -> "Candidates | None":
     """Return the initial values that remain after a first test of the initial conditions, if that test pays off."""
     if not model.initial_names or count_initial(model) <= FEW_COMBINATIONS:
         return None
-    from conclave.compiler.initial_candidates import all_candidates
+    from conclave.semantics.compiler.initial_candidates import all_candidates
 
     return all_candidates(model)
 

@@ -8,17 +8,17 @@ from itertools import combinations, product
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.comparison import compare, equal, less
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import visit
-from conclave.compiler.kinds import has_type, is_none, is_set
-from conclave.compiler.sequences import arranged, require_order
-from conclave.compiler.special_methods import ORDER, custom_method
-from conclave.compiler.symbolic_values import LIST, NOTHING, Aggregate, Cases
-from conclave.compiler.typed_values import integer, truth
-from conclave.frontend.core import Node
 from conclave.language.data.types import EnumType
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.comparison import compare, equal, less
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import visit
+from conclave.semantics.compiler.kinds import has_type, is_none, is_set
+from conclave.semantics.compiler.sequences import arranged, require_order
+from conclave.semantics.compiler.special_methods import ORDER, custom_method
+from conclave.semantics.compiler.symbolic_values import LIST, NOTHING, Aggregate, Cases
+from conclave.semantics.compiler.typed_values import integer, truth
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 Keyed = list[tuple[Any, Any, Expr]]
 """Items, each with its sort key and its presence condition."""

@@ -12,10 +12,19 @@ from itertools import compress
 from types import FunctionType
 from typing import Any
 
-from conclave.compiler.conversion import SORT_REMEDY
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_opaque, is_set_literal
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.data.data_types import (
+    BUILTIN_CLASSES,
+    ClassType,
+    UnionType,
+    is_frozen,
+    is_record_class,
+    user_attributes,
+)
+from conclave.semantics.compiler.conversion import SORT_REMEDY
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import cases_of, describe, has_type, is_none, is_opaque, is_set_literal
+from conclave.semantics.compiler.symbolic_values import (
     NONE,
     Aggregate,
     Alias,
@@ -28,19 +37,10 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.tabulation import is_enumerable, tabulate
-from conclave.compiler.typed_values import to_builtin
-from conclave.frontend.core import Node
-from conclave.frontend.source import is_foreign
-from conclave.language.data import types
-from conclave.language.data.data_types import (
-    BUILTIN_CLASSES,
-    ClassType,
-    UnionType,
-    is_frozen,
-    is_record_class,
-    user_attributes,
-)
+from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
+from conclave.semantics.compiler.typed_values import to_builtin
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.frontend.source import is_foreign
 
 ARITHMETIC = {
     "+": "add", "-": "sub", "*": "mul", "/": "truediv", "//": "floordiv", "%": "mod", "**": "pow",

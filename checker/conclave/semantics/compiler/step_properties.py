@@ -9,12 +9,14 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.compiler.attributes import attribute
-from conclave.compiler.context import Cells, Context
-from conclave.compiler.execute import execute_function
-from conclave.compiler.kinds import cases_of, describe
-from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import (
+from conclave.language.data import types
+from conclave.language.model import Model, State
+from conclave.semantics.compiler.attributes import attribute
+from conclave.semantics.compiler.context import Cells, Context
+from conclave.semantics.compiler.execute import execute_function
+from conclave.semantics.compiler.kinds import cases_of, describe
+from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
+from conclave.semantics.compiler.symbolic_values import (
     NOTHING,
     Aggregate,
     Cases,
@@ -28,18 +30,16 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.typed_values import constant, first_value, map_values
-from conclave.frontend import core
-from conclave.frontend.lowering import lower
-from conclave.language.data import types
-from conclave.language.model import Model, State
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.step_properties import EveryStep, Refinement
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.execution_log import ReachedCall
-from conclave.transitions.expr import Expr, Sort, Terms, cells_in
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import Check, Instance, Predicate, TransitionSystem, count_initial
+from conclave.semantics.compiler.typed_values import constant, first_value, map_values
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.traces.step_properties import EveryStep, Refinement
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.execution_log import ReachedCall
+from conclave.semantics.transitions.expr import Expr, Sort, Terms, cells_in
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import Check, Instance, Predicate, TransitionSystem, count_initial
 
 MAX_MAPPED_INITIAL = 100_000
 """Limit on the initial states of a refinement, which are mapped to the abstract model one at a time."""

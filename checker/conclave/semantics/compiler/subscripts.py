@@ -5,11 +5,12 @@ from collections import Counter
 from functools import partial
 from typing import Any
 
-from conclave.compiler import dicts, lists, queues, sequences
-from conclave.compiler.evaluator import Evaluator, constant_changed
-from conclave.compiler.iteration import to_list
-from conclave.compiler.iterators import constant_int
-from conclave.compiler.kinds import (
+from conclave.language.data import types
+from conclave.semantics.compiler import dicts, lists, queues, sequences
+from conclave.semantics.compiler.evaluator import Evaluator, constant_changed
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.iterators import constant_int
+from conclave.semantics.compiler.kinds import (
     describe,
     enum_of,
     has_type,
@@ -20,12 +21,22 @@ from conclave.compiler.kinds import (
     is_sequence,
     is_string,
 )
-from conclave.compiler.sequences import SliceBounds
-from conclave.compiler.special_methods import as_builtin, dispatch
-from conclave.compiler.symbolic_values import NONE, Alias, Box, Cases, Frame, Method, Opaque, Place, Static, Value
-from conclave.compiler.tabulation import tabulate
-from conclave.frontend.core import Attribute, Index, Slice
-from conclave.language.data import types
+from conclave.semantics.compiler.sequences import SliceBounds
+from conclave.semantics.compiler.special_methods import as_builtin, dispatch
+from conclave.semantics.compiler.symbolic_values import (
+    NONE,
+    Alias,
+    Box,
+    Cases,
+    Frame,
+    Method,
+    Opaque,
+    Place,
+    Static,
+    Value,
+)
+from conclave.semantics.compiler.tabulation import tabulate
+from conclave.semantics.frontend.core import Attribute, Index, Slice
 
 
 def key_of(evaluator: Evaluator, base: Any, node: Index, frame: Frame) -> Any:

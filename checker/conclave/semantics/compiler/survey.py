@@ -13,16 +13,16 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Any, TypeVar
 
-from conclave.compiler.compile import Candidate, Compiler
-from conclave.compiler.context import Context
-from conclave.compiler.meter import WORK_PER_SECOND
-from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.frontend import core
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
-from conclave.transitions.execution_log import ExecutionLog, ReachedCall
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.compiler.compile import Candidate, Compiler
+from conclave.semantics.compiler.context import Context
+from conclave.semantics.compiler.meter import WORK_PER_SECOND
+from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
+from conclave.semantics.frontend import core
+from conclave.semantics.transitions.execution_log import ExecutionLog, ReachedCall
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 _FIRST_TURNS = 2
 _SPARE_WORK = WORK_PER_SECOND // 8

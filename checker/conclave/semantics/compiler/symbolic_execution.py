@@ -7,19 +7,29 @@ from types import NoneType
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.compiler import assignments, calls
-from conclave.compiler.context import READ, Context
-from conclave.compiler.evaluate import EXPRESSIONS
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.execute import execute_function
-from conclave.compiler.special_methods import dispatch
-from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, Closure, Frame, SelfReference, Static, Value
-from conclave.compiler.typed_values import truth
-from conclave.frontend.core import Expression, Node, Target
-from conclave.frontend.lowering import lower
-from conclave.transitions.execution_log import ExecutionLog, ReachedCall
-from conclave.transitions.expr import Expr
-from conclave.transitions.system import Check
+from conclave.semantics.compiler import assignments, calls
+from conclave.semantics.compiler.context import READ, Context
+from conclave.semantics.compiler.evaluate import EXPRESSIONS
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.execute import execute_function
+from conclave.semantics.compiler.special_methods import dispatch
+from conclave.semantics.compiler.symbolic_values import (
+    Aggregate,
+    Alias,
+    Box,
+    Cases,
+    Closure,
+    Frame,
+    SelfReference,
+    Static,
+    Value,
+)
+from conclave.semantics.compiler.typed_values import truth
+from conclave.semantics.frontend.core import Expression, Node, Target
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.transitions.execution_log import ExecutionLog, ReachedCall
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Check
 
 
 @dataclass(frozen=True)

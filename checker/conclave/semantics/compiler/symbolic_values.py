@@ -8,10 +8,10 @@ from functools import reduce
 from itertools import count
 from typing import Any, NamedTuple
 
-from conclave.frontend import core
 from conclave.language.data import types
 from conclave.language.data.types import Type
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.frontend import core
+from conclave.semantics.transitions.expr import Expr, Terms
 
 
 class Value(NamedTuple):

@@ -8,15 +8,15 @@ from collections.abc import Callable, Iterable, Sequence
 from itertools import product
 from typing import Any
 
-from conclave.compiler.conversion import merge_cases
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import describe
-from conclave.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
-from conclave.compiler.typed_values import from_plain, scalar_index
-from conclave.frontend.core import Node
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
-from conclave.transitions.expr import Expr, Terms
+from conclave.semantics.compiler.conversion import merge_cases
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import describe
+from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
+from conclave.semantics.compiler.typed_values import from_plain, scalar_index
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr, Terms
 
 MAX_ROWS = 4096
 

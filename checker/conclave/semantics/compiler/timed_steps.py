@@ -1,18 +1,18 @@
-"""Adds the timing of ``@timeout`` to compiled steps. ``runs/timed_steps.py`` defines the terms."""
+"""Adds the timing of ``@timeout`` to compiled steps. ``semantics/interpreter/timed_steps.py`` defines the terms."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
-from conclave.compiler.context import Cells
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Argument
 from conclave.language.timeouts.expansion import DUE
-from conclave.runs.timed_steps import taker_index
-from conclave.transitions.expr import Expr, Sort, Terms
-from conclave.transitions.system import Instance
+from conclave.semantics.compiler.context import Cells
+from conclave.semantics.interpreter.timed_steps import taker_index
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.system import Instance
 
 
 class UntimedCutOff(NamedTuple):

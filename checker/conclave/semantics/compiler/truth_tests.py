@@ -4,10 +4,13 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.comparison import contains
-from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import describe, has_type, is_none
-from conclave.compiler.symbolic_values import (
+from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
+from conclave.language.data import types
+from conclave.language.data.ever_sent import SentSetType
+from conclave.semantics.compiler.comparison import contains
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import describe, has_type, is_none
+from conclave.semantics.compiler.symbolic_values import (
     Aggregate,
     Box,
     Cases,
@@ -18,11 +21,8 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.typed_values import truth
-from conclave.frontend import core
-from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
-from conclave.language.data import types
-from conclave.language.data.ever_sent import SentSetType
+from conclave.semantics.compiler.typed_values import truth
+from conclave.semantics.frontend import core
 
 FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list({})) > 0"
 

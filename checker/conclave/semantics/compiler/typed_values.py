@@ -9,8 +9,6 @@ from numbers import Number
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.kinds import cases_of, is_instance_type
-from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
 from conclave.language.data import types
 from conclave.language.data.data_types import (
     BUILTIN_CLASSES,
@@ -24,7 +22,9 @@ from conclave.language.data.data_types import (
     user_attributes,
 )
 from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
-from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.compiler.kinds import cases_of, is_instance_type
+from conclave.semantics.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
 
 _BOOL = types.BoolType()
 _enum_type: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)

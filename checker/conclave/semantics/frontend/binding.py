@@ -5,8 +5,8 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.numerals import plural
-from conclave.frontend.core import Function
 from conclave.language.model import did_you_mean
+from conclave.semantics.frontend.core import Function
 
 
 def bind(

@@ -7,9 +7,9 @@ import sys
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.source import body_of, node_position
 from conclave.language.classes.constructors import constructor_remedy
 from conclave.language.model import Model
+from conclave.semantics.frontend.source import body_of, node_position
 
 _INITIALIZER = re.compile(r"_*(post_)?(init|initial|initiali[sz]e|set_?up)(_state|_values)?_*", re.IGNORECASE)
 """Names of methods that are meant to set the initial state."""

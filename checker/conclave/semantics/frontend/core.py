@@ -12,7 +12,7 @@ from functools import cached_property
 from typing import Any, Literal, dataclass_transform
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.frontend.source import FunctionSource, Origin
+from conclave.semantics.frontend.source import FunctionSource, Origin
 
 Operator = Literal["+", "-", "*", "/", "//", "%", "**", "&", "|", "^", "<<", ">>"]
 Relation = Literal["==", "<", "<=", ">", ">=", "in", "is"]

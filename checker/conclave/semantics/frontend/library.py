@@ -16,9 +16,9 @@ from typing import Any, cast
 
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, as_condition
 from conclave.language.rules import when, within
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, as_condition
 
 BUILTINS = {
     "when": "condition",

@@ -11,10 +11,20 @@ from itertools import count
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.core import Block, Builtin, Compare, Constant, Expression, Local, Statement, Target, as_condition
-from conclave.frontend.library import is_tabulated, lower_call
-from conclave.frontend.source import FunctionSource, Origin, source_of
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import (
+    Block,
+    Builtin,
+    Compare,
+    Constant,
+    Expression,
+    Local,
+    Statement,
+    Target,
+    as_condition,
+)
+from conclave.semantics.frontend.library import is_tabulated, lower_call
+from conclave.semantics.frontend.source import FunctionSource, Origin, source_of
 
 _ATOMIC = "a rule is one atomic step: make two rules of it"
 _TRY = "try", "test the condition with if before; a mistake in a model should stop the check"

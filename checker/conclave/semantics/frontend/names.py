@@ -11,15 +11,15 @@ from typing import Any
 
 from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.core import Attribute, Function, Local, Node, Outer
-from conclave.frontend.library import is_tabulated
-from conclave.frontend.source import is_foreign
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, did_you_mean
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.core import Attribute, Function, Local, Node, Outer
+from conclave.semantics.frontend.library import is_tabulated
+from conclave.semantics.frontend.source import is_foreign
 
 _UNDEFINED = object()
 _ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "dead": False, "failed": False}

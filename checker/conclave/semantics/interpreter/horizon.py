@@ -10,7 +10,7 @@ from typing import Any
 
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.rules import Fairness, RuleKind
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 HORIZON = Rule(
     name="go beyond the horizon",

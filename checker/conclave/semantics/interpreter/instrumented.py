@@ -20,9 +20,6 @@ from typing import Any
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.lazy_imports import global_value
-from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
-from conclave.frontend.library import LOG_LEVELS
-from conclave.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import ClassRecord, Domain
@@ -30,6 +27,9 @@ from conclave.language.data.sizes import nested_declarations
 from conclave.language.data.values import make_live
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_environment_file
 from conclave.language.model import Model
+from conclave.semantics.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
+from conclave.semantics.frontend.library import LOG_LEVELS
+from conclave.semantics.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
 
 _UNINSTRUMENTED = nullcontext()
 _HOOKS = "%hooks"

@@ -22,8 +22,8 @@ from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
-from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
-from conclave.runs.timed_steps import TimedSteps
+from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
+from conclave.semantics.interpreter.timed_steps import TimedSteps
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""

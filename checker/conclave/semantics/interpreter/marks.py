@@ -8,12 +8,12 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend import core
-from conclave.frontend.lowering import lower
-from conclave.frontend.source import source_of
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.model import Model, Rule
-from conclave.runs.instrumented import Instrumentation, instrumentation, recompile, user_functions
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.frontend.source import source_of
+from conclave.semantics.interpreter.instrumented import Instrumentation, instrumentation, recompile, user_functions
 
 _MARK = "%mark"
 """The placeholder for ``Marks`` in the rewritten code."""

@@ -9,7 +9,7 @@ from random import Random
 
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 
 _WEIGHT_DECADES = 1.5
 """The weight of a rule is at most this many powers of ten above or below 1."""

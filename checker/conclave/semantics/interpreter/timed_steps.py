@@ -1,4 +1,4 @@
-"""The reference semantics of ``@timeout``. ``compiler/timed_steps.py`` says the same in expressions.
+"""The reference semantics of ``@timeout``. ``semantics/compiler/timed_steps.py`` says the same in expressions.
 
 A timeout *runs* if its node is able to act and its guard holds. The model has *halted* if no awaited step is enabled.
 
@@ -17,7 +17,7 @@ from conclave.language.data.counters import normal_form
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.expansion import DUE
-from conclave.runs.parties import is_party_of
+from conclave.semantics.interpreter.parties import is_party_of
 
 Steps = Callable[[State, Sequence[Rule]], Iterator[Step]]
 Attempt = Callable[[State, Step], Exception | None]

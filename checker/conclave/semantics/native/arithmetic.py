@@ -1,9 +1,9 @@
 """Emits the integer operations that need several LLVM instructions. None of them traps on any operand."""
 
-from conclave.native.assembly import const_i64
-from conclave.native.queues import WORD
-from conclave.native.value_numbering import ValueNumbering
-from conclave.transitions.expr import Expr, Sort
+from conclave.semantics.native.assembly import const_i64
+from conclave.semantics.native.queues import WORD
+from conclave.semantics.native.value_numbering import ValueNumbering
+from conclave.semantics.transitions.expr import Expr, Sort
 
 
 def emit_division(code: ValueNumbering, a: Expr, b: Expr, lhs: str, rhs: str, is_quotient: bool) -> str:

@@ -3,11 +3,11 @@
 from collections import defaultdict
 from collections.abc import Callable, Mapping
 
-from conclave.native.assembly import FunctionBuilder, const_i64
-from conclave.native.expressions import NativeTranslator
-from conclave.native.layout import BitField
-from conclave.native.queues import WORD
-from conclave.transitions.expr import Expr, Sort
+from conclave.semantics.native.assembly import FunctionBuilder, const_i64
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.layout import BitField
+from conclave.semantics.native.queues import WORD
+from conclave.semantics.transitions.expr import Expr, Sort
 
 
 def changed_words(

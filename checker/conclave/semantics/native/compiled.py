@@ -10,16 +10,16 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
-from conclave.compiler.branches import BranchFinder
-from conclave.native.assembly import ModuleBuilder
-from conclave.native.jit import JitModule, SubprocessJitModule
-from conclave.native.layout import StateLayout
-from conclave.native.predicates import add_check
-from conclave.native.probes import Probes, Sample, read_records
-from conclave.native.step import add_step
-from conclave.runs.memory_limit import default_memory
-from conclave.transitions.expr import Expr, Terms, cells_in
-from conclave.transitions.system import Predicate, Reduction, TransitionSystem
+from conclave.semantics.compiler.branches import BranchFinder
+from conclave.semantics.native.assembly import ModuleBuilder
+from conclave.semantics.native.jit import JitModule, SubprocessJitModule
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.predicates import add_check
+from conclave.semantics.native.probes import Probes, Sample, read_records
+from conclave.semantics.native.step import add_step
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.transitions.expr import Expr, Terms, cells_in
+from conclave.semantics.transitions.system import Predicate, Reduction, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np
@@ -158,7 +158,7 @@ class NativeSystem:
     @cached_property
     def initial(self) -> NDArray[np.uint64]:
         """The packed initial states, one per row. Raises ``UsageError`` if there are too many to enumerate."""
-        from conclave.native.initial_states import initial_words
+        from conclave.semantics.native.initial_states import initial_words
 
         words = initial_words(self.system, self.layout)
         if self.system.start is None:

@@ -1,4 +1,4 @@
-"""Emits ``reduced_step``, the successor function that goes on with eager steps (``confluence/conditions.py``).
+"""Emits ``reduced_step``, the successor function that goes on with eager steps (``engines/confluence/conditions.py``).
 
 The conditions are decision diagrams in a constant table, which one small loop walks: as code, they would take LLVM
 longer to compile than the search takes. A stored state has no eager step, so only those steps and resets are tried
@@ -11,13 +11,13 @@ from functools import reduce
 from operator import or_
 
 from conclave.language.data.types import FifoLeaf
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
-from conclave.native.changes import changed_words
-from conclave.native.expressions import NativeTranslator
-from conclave.native.layout import StateLayout
-from conclave.native.queues import WORD
-from conclave.transitions.expr import Terms, cells_in
-from conclave.transitions.system import HAS_HEAD, Condition, TransitionSystem
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
+from conclave.semantics.native.changes import changed_words
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.queues import WORD
+from conclave.semantics.transitions.expr import Terms, cells_in
+from conclave.semantics.transitions.system import HAS_HEAD, Condition, TransitionSystem
 
 MAX_EAGER_RUN = 256
 """After this many eager steps in a row, the state is stored. They may form a cycle."""

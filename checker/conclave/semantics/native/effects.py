@@ -11,11 +11,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from conclave.compiler.branches import DecisionTree, Literal, literal_of
-from conclave.native.changes import changed_words
-from conclave.native.expressions import NativeTranslator
-from conclave.native.probes import Probe
-from conclave.transitions.expr import Expr, Op, cell_of
+from conclave.semantics.compiler.branches import DecisionTree, Literal, literal_of
+from conclave.semantics.native.changes import changed_words
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.probes import Probe
+from conclave.semantics.transitions.expr import Expr, Op, cell_of
 
 MIN_SAVING = 40
 """A jump must save this many instructions, on average, to make up for being mispredicted."""

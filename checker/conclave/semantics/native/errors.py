@@ -7,7 +7,7 @@ is rare and quickly tested.
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from conclave.transitions.expr import Expr, Op
+from conclave.semantics.transitions.expr import Expr, Op
 
 _MAX_DEPTH = 40
 """Deeper expressions are not analyzed, since the analysis is recursive."""

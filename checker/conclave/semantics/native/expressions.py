@@ -7,16 +7,16 @@ word size. After a failed check an expression may leave its bounds, but its valu
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
-from conclave.native.arithmetic import emit_division, emit_mux, emit_select, emit_table_lookup
-from conclave.native.assembly import FunctionBuilder, const_i64
-from conclave.native.layout import BitField, StateLayout
-from conclave.native.membership import MembershipQuery, split_membership_queries
-from conclave.native.queue_code import QueueEmitter
-from conclave.native.queues import WORD, QueueShape
-from conclave.native.scoped_cache import ScopedCache
-from conclave.native.tables import emit_table_entry
-from conclave.native.value_numbering import ValueNumbering
-from conclave.transitions.expr import Expr, Op, Sort, Terms
+from conclave.semantics.native.arithmetic import emit_division, emit_mux, emit_select, emit_table_lookup
+from conclave.semantics.native.assembly import FunctionBuilder, const_i64
+from conclave.semantics.native.layout import BitField, StateLayout
+from conclave.semantics.native.membership import MembershipQuery, split_membership_queries
+from conclave.semantics.native.queue_code import QueueEmitter
+from conclave.semantics.native.queues import WORD, QueueShape
+from conclave.semantics.native.scoped_cache import ScopedCache
+from conclave.semantics.native.tables import emit_table_entry
+from conclave.semantics.native.value_numbering import ValueNumbering
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
 Value = tuple[str, ...]
 """The LLVM values of an expression: one for a scalar, or one per part of a queue."""

@@ -9,9 +9,9 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from conclave.runs.horizon import HORIZONS
-from conclave.transitions.expr import Expr, Op
-from conclave.transitions.system import SHARED, Instance, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.expr import Expr, Op
+from conclave.semantics.transitions.system import SHARED, Instance, TransitionSystem
 
 MAX_CHEAP_NODES = 10
 """Conjuncts of a guard up to this size are evaluated first, without short-circuiting."""

@@ -8,11 +8,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
-from conclave.compiler.size_limits import initial_candidates
 from conclave.language.data import types
 from conclave.language.model import InitialKind, InitialValues
-from conclave.native.layout import CellPlace, StateLayout
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.size_limits import initial_candidates
+from conclave.semantics.native.layout import CellPlace, StateLayout
+from conclave.semantics.transitions.system import TransitionSystem
 
 Words = NDArray[np.uint64]
 Column = NDArray[Any]

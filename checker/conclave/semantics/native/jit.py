@@ -14,7 +14,7 @@ from llvmlite import binding
 
 from conclave.base.deadline import GaveUp
 from conclave.base.waiting import Threads, await_result
-from conclave.native.kernels.processor import host_processor
+from conclave.semantics.native.kernels.processor import host_processor
 
 if TYPE_CHECKING:
     from conclave.base.channel import Channel

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from conclave.language.data.types import FifoLeaf
-from conclave.native.queues import WORD, QueueShape
-from conclave.native.word_packing import CellPart, pack_into_words
-from conclave.transitions.system import Cell, CellState, TransitionSystem
+from conclave.semantics.native.queues import WORD, QueueShape
+from conclave.semantics.native.word_packing import CellPart, pack_into_words
+from conclave.semantics.transitions.system import Cell, CellState, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np

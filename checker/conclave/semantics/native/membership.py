@@ -8,7 +8,7 @@ word operations.
 from collections import Counter
 from dataclasses import dataclass
 
-from conclave.transitions.expr import Expr, Op, Sort, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
 
 @dataclass(frozen=True)

@@ -6,13 +6,13 @@ Links usually hold few messages, so the code loops over them; unrolling to their
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial, reduce
 
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder
-from conclave.native.changes import changed_words
-from conclave.native.expressions import NativeTranslator
-from conclave.native.layout import StateLayout
-from conclave.native.queue_code import QueueEmitter
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import LinkNormalizer, Normalizer
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
+from conclave.semantics.native.changes import changed_words
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.queue_code import QueueEmitter
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import LinkNormalizer, Normalizer
 
 
 def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: StateLayout) -> None:

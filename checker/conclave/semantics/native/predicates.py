@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
-from conclave.native.expressions import NativeTranslator
-from conclave.native.kernels.structs import PER_CHECK
-from conclave.native.layout import StateLayout
-from conclave.native.probes import Probes
-from conclave.transitions.system import Predicate
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.kernels.structs import PER_CHECK
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.probes import Probes
+from conclave.semantics.transitions.system import Predicate
 
 ERROR_BIT = PER_CHECK
 """The result bit that signals a model error in any predicate."""

@@ -1,8 +1,8 @@
 """Coverage probes in the generated code, which record the first state in which each branch is taken.
 
-A probe evaluates a decision tree (``compiler/branches.py``) to a mask of branches, mostly from conditions that the step
-has already computed. It calls ``record`` to copy the state only if one of these branches is still pending. All
-reachable states are thus observed without a second pass.
+A probe evaluates a decision tree (``semantics/compiler/branches.py``) to a mask of branches, mostly from conditions
+that the step has already computed. It calls ``record`` to copy the state only if one of these branches is still
+pending. All reachable states are thus observed without a second pass.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ from contextlib import contextmanager
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
-from conclave.compiler.branches import Branch, BranchFinder, BranchGroup, DecisionTree
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
-from conclave.native.expressions import NativeTranslator
-from conclave.native.layout import StateLayout
-from conclave.transitions.execution_log import RuleExecution
-from conclave.transitions.expr import Expr, Op, Sort, subterms
-from conclave.transitions.system import Instance, Predicate, TransitionSystem
+from conclave.semantics.compiler.branches import Branch, BranchFinder, BranchGroup, DecisionTree
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.transitions.execution_log import RuleExecution
+from conclave.semantics.transitions.expr import Expr, Op, Sort, subterms
+from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np
@@ -127,7 +127,7 @@ class Probes:
         """Return whether the branches of an instance depend only on what its guard and its updates read.
 
         Its probes may then be skipped with its successor: a step is skipped only if it was enabled in a shallower state
-        in which it reads the same values. See ``search/memory/sleep_sets.py``.
+        in which it reads the same values. See ``engines/search/memory/sleep_sets.py``.
         """
         conditions = (condition for _, tree in self.trees_of(index, instance.rule) for condition in tree.conditions())
         # To append to a queue is not to read it, so it is not enough that a queue occurs in the step.

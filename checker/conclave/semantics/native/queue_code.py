@@ -1,13 +1,13 @@
-"""Emits LLVM IR for operations on queues in the encoding of ``conclave.native.queues``.
+"""Emits LLVM IR for operations on queues in the encoding of ``conclave.semantics.native.queues``.
 
 Pushing to a full queue or reading an unused slot gives an arbitrary result but never traps.
 """
 
 from collections.abc import Sequence
 
-from conclave.native.assembly import const_i64
-from conclave.native.queues import WORD, QueueShape
-from conclave.native.value_numbering import ValueNumbering
+from conclave.semantics.native.assembly import const_i64
+from conclave.semantics.native.queues import WORD, QueueShape
+from conclave.semantics.native.value_numbering import ValueNumbering
 
 Parts = tuple[str, ...]
 

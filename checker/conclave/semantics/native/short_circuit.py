@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from conclave.native.expressions import NativeTranslator
-from conclave.transitions.expr import Expr, Op, subterms
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.transitions.expr import Expr, Op, subterms
 
 MAX_EAGER_NODES = 24
 """Evaluating this many expression nodes is cheaper than an unpredictable branch."""

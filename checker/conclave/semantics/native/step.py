@@ -11,20 +11,20 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby, pairwise
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.branches import DecisionTree
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
-from conclave.native.eager import add_reduced_step
-from conclave.native.effects import Effects, emit_effects
-from conclave.native.errors import plan_error
-from conclave.native.expressions import NativeTranslator
-from conclave.native.guards import HorizonFlags, Stage, cheap_first, is_within
-from conclave.native.kernels.structs import GROUP_BITS, MARK_BIT
-from conclave.native.layout import StateLayout
-from conclave.native.normalize import add_normalize
-from conclave.native.probes import Probe, Probes
-from conclave.native.short_circuit import emit_short_circuit
-from conclave.transitions.expr import Expr, Op
-from conclave.transitions.system import SHARED, Instance, TransitionSystem
+from conclave.semantics.compiler.branches import DecisionTree
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
+from conclave.semantics.native.eager import add_reduced_step
+from conclave.semantics.native.effects import Effects, emit_effects
+from conclave.semantics.native.errors import plan_error
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.guards import HorizonFlags, Stage, cheap_first, is_within
+from conclave.semantics.native.kernels.structs import GROUP_BITS, MARK_BIT
+from conclave.semantics.native.layout import StateLayout
+from conclave.semantics.native.normalize import add_normalize
+from conclave.semantics.native.probes import Probe, Probes
+from conclave.semantics.native.short_circuit import emit_short_circuit
+from conclave.semantics.transitions.expr import Expr, Op
+from conclave.semantics.transitions.system import SHARED, Instance, TransitionSystem
 
 INSTANCES_PER_FUNCTION = 32
 """LLVM compiles several small functions faster than one large function."""

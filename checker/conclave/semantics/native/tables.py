@@ -8,7 +8,7 @@ import ctypes
 from collections.abc import Callable
 
 from conclave.language.tables import ROW_LOCK, Column
-from conclave.native.assembly import FunctionBuilder
+from conclave.semantics.native.assembly import FunctionBuilder
 
 _MULTIPLIER = 0x1E3779B97F4A7C15
 _SHIFT = 34

@@ -1,7 +1,7 @@
 """Emits instructions without side effects, each only once on a path through a function."""
 
-from conclave.native.assembly import FunctionBuilder
-from conclave.native.scoped_cache import ScopedCache
+from conclave.semantics.native.assembly import FunctionBuilder
+from conclave.semantics.native.scoped_cache import ScopedCache
 
 
 class ValueNumbering:

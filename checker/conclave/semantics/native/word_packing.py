@@ -13,7 +13,7 @@ from functools import cached_property
 from heapq import heappop, heappush
 from itertools import combinations
 
-from conclave.native.queues import WORD
+from conclave.semantics.native.queues import WORD
 
 MAX_ALL_PAIRS = 200
 """With more groups, only nearby ones are compared, to avoid quadratic time."""

@@ -10,7 +10,7 @@ The forecast sets the budget of the explorer's speculative work: detecting symme
 import math
 from dataclasses import dataclass, replace
 
-from conclave.runs.progress import Progress
+from conclave.semantics.requests.progress import Progress
 
 _WINDOW = math.log(30)
 """The fit uses the samples since the search had 30 times fewer states."""
@@ -50,7 +50,7 @@ class Budget:
     explorer: Progress | None = None
     """The explorer's latest report."""
     compiled: int = 0
-    """The work of the compiler so far; see ``compiler/meter.py``."""
+    """The work of the compiler so far; see ``semantics/compiler/meter.py``."""
     expected_states: float = 0
     """What the searches so far suggest as the size of the model. Larger sizes never make it smaller."""
     has_many_states: bool = False

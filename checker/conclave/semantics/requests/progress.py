@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from conclave.runs.outage import Outage
+    from conclave.semantics.results.outage import Outage
 
 RATE_WINDOW_SECONDS = 3.0
 """Minimum length of the sliding window over which the rate is averaged."""

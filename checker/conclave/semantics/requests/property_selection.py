@@ -20,14 +20,14 @@ from conclave.language.properties import (
     temporal_of,
     witnesses_of,
 )
-from conclave.runs.election_properties import (
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.election_properties import (
     election_properties,
     inapplicable_properties,
     normalize_property_name,
     unclaimed_properties,
 )
-from conclave.runs.step_properties import step_properties_of
-from conclave.runs.subject import subject_of
+from conclave.semantics.traces.step_properties import step_properties_of
 
 P = TypeVar("P", Property, TemporalProperty)
 

@@ -9,11 +9,11 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
-from conclave.runs.forecast import Budget
-from conclave.runs.memory_limit import default_memory
-from conclave.runs.progress import Progress, ProgressCallback
-from conclave.runs.property_selection import PropertySelection, select_properties
-from conclave.runs.verdict import Run, Verdict
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.progress import Progress, ProgressCallback
+from conclave.semantics.requests.property_selection import PropertySelection, select_properties
+from conclave.semantics.results.verdict import Run, Verdict
 
 T = TypeVar("T")
 

@@ -1,6 +1,6 @@
 """The options of ``--engine simulate``, which live runs of programs take, too."""
 
-from conclave.runs.request import Option
+from conclave.semantics.requests.request import Option
 
 DEFAULT_RUNS = 10_000
 RUNS = Option[int | None](

@@ -1,7 +1,8 @@
 """``Subject``: what is being checked, as its author wrote it. That is a model of rules, actors, or programs.
 
 Every subject is a ``Model`` to the engines. Whatever else differs between the three is asked here, so that engines and
-reports need not know which one they have. ``actors/subject.py`` and ``programs/subject.py`` have the other two.
+reports need not know which one they have. ``systems/actors/subject.py`` and ``systems/programs/subject.py`` have the
+other two.
 """
 
 from __future__ import annotations
@@ -20,17 +21,17 @@ from conclave.language.data.values import TypeView, show_nested
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.language.model import Model
-from conclave.runs.step_wording import BY_NUMBER, StepWording
+from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 
 if TYPE_CHECKING:
     from conclave.base.errors import Position
     from conclave.language.model import Rule
     from conclave.language.properties import Property
     from conclave.language.steps import Step
-    from conclave.runs.request import Request
-    from conclave.runs.timeline import Timeline
-    from conclave.runs.trace import Trace, TraceStep
-    from conclave.runs.verdict import Run
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.traces.timeline import Timeline
+    from conclave.semantics.traces.trace import Trace, TraceStep
 
 T = TypeVar("T")
 
@@ -162,7 +163,7 @@ class Subject(ABC):
 
     def prepared_property(self, prop: Property, trace: Trace) -> AbstractContextManager[Callable[[], object]]:
         """Return a context with a function that executes the author's code of a state property at the end of a run."""
-        from conclave.runs.interpreter import Interpreter
+        from conclave.semantics.interpreter.interpreter import Interpreter
 
         return nullcontext(lambda: Interpreter(self.model).evaluate(prop.function, trace.states[-1]))
 
@@ -257,7 +258,7 @@ class RuleSubject(Subject):
         return [type(self.model)]
 
     def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
-        from conclave.runs.interpreter import Interpreter
+        from conclave.semantics.interpreter.interpreter import Interpreter
 
         interpreter = Interpreter(self.model)
         return nullcontext(lambda: interpreter.perform(step.before, step.step))

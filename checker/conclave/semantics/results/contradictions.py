@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.runs.covering import covers
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.property_selection import state_properties
-from conclave.runs.scope_text import Method
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.covering import covers
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 class Contradiction(NamedTuple):

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from itertools import groupby
 
 from conclave.base.errors import Position
-from conclave.runs.trace_text import format_position
+from conclave.semantics.traces.trace_text import format_position
 
 _MAX_SHOWN = 8
 """Maximum number of line ranges in the note."""

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 
 def find_gap(limits: Iterable[Limit], known: Sequence[Verdict] = ()) -> Limit | None:

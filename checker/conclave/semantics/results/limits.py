@@ -1,4 +1,4 @@
-"""What a verdict leaves out. ``runs/covering.py`` decides whether it is an answer nevertheless."""
+"""What a verdict leaves out. ``semantics/results/covering.py`` decides whether it is an answer nevertheless."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

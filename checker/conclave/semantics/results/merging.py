@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.contradictions import contradictions
-from conclave.runs.covering import covers
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.covering import covers
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
 def merge(result: Run, others: Sequence[Verdict]) -> Run:

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.runs.timeline import format_seconds
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.timeline import format_seconds
+from conclave.semantics.traces.trace import Trace
 
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from decimal import ROUND_HALF_EVEN, Context, Decimal
 from fractions import Fraction
 
-from conclave.runs.display_hooks import render_picture
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.display_hooks import render_picture
+from conclave.semantics.traces.trace import Trace
 
 QUANTILE_LEVEL = Fraction(99, 100)
 """The probability whose quantile ends a printed distribution."""

@@ -5,13 +5,13 @@ from contextlib import suppress
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
-from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError
-from conclave.runs.step_properties import EveryStep
-from conclave.runs.step_wording import BY_NUMBER, StepWording
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.step_properties import EveryStep
+from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
+from conclave.semantics.traces.trace import Trace
 
 
 def confirm_violation(builder: VerdictBuilder, prop: Property, trace: Trace) -> Verdict:

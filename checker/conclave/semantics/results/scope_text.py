@@ -14,7 +14,7 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
-from conclave.runs.limits import Limit, describe_bounds
+from conclave.semantics.results.limits import Limit, describe_bounds
 
 
 class Method(Enum):
@@ -176,9 +176,9 @@ def has_budget(model: Model, rule: Rule) -> bool:
 
 def belongs_to_environment(rule: Rule) -> bool:
     """Return whether the rule comes from a mix-in or a link, rather than from the algorithm."""
-    shared: tuple[str, ...] = ("conclave.language.", "conclave.programs.links")
+    shared: tuple[str, ...] = ("conclave.language.", "conclave.systems.programs.links")
     if rule.kind is RuleKind.FAULT:  # the other rules of actors and programs stand for the user's handlers
-        shared += ("conclave.actors.", "conclave.programs.")
+        shared += ("conclave.systems.actors.", "conclave.systems.programs.")
     return rule.function is None or rule.function.__module__.startswith(shared)
 
 

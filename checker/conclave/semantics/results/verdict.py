@@ -20,20 +20,20 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
-from conclave.runs.coverage import UnreachedLines, coverage_note
-from conclave.runs.display_hooks import render_picture
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import REPLAY
-from conclave.runs.limits import Limit
-from conclave.runs.scope_text import Extent, Method, describe_scope
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.coverage import UnreachedLines, coverage_note
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.scope_text import Extent, Method, describe_scope
+from conclave.semantics.traces.display_hooks import render_picture
+from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.runs.condition import Condition
-    from conclave.runs.failed_proof import FailedProof
-    from conclave.runs.outage import Outage
-    from conclave.runs.probabilistic_results import Chances
+    from conclave.semantics.results.condition import Condition
+    from conclave.semantics.results.failed_proof import FailedProof
+    from conclave.semantics.results.outage import Outage
+    from conclave.semantics.results.probabilistic_results import Chances
 
 
 class Outcome(Enum):

@@ -13,9 +13,9 @@ from conclave.language.data.counters import (
 from conclave.language.data.types import CounterType
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError, trace_step
-from conclave.runs.trace import Change, Trace, TraceStep
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.replay import ReplayError, trace_step
+from conclave.semantics.traces.trace import Change, Trace, TraceStep
 
 _ABSOLUTE_MODEL = "__with_real_numbers__"
 """Attribute in which a model caches its copy with absolute counters."""

@@ -10,8 +10,8 @@ from enum import Enum
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.network import Links, Order
-from conclave.runs.interpreter import Message
-from conclave.runs.trace import Trace, TraceStep
+from conclave.semantics.interpreter.interpreter import Message
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 
 class MessageOutcome(Enum):

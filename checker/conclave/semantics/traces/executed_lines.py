@@ -14,9 +14,9 @@ from conclave.base.annotations import own_members
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.model import Model, RuleAction
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import TraceStep
-from conclave.runs.trace_text import (
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.traces.trace_text import (
     format_position,
 )
 
@@ -87,7 +87,11 @@ class LineTracer:
 def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
     """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
     bases = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base not in Model.__mro__)
-    own = (base for base in bases if not base.__module__.startswith(("conclave.actors.", "conclave.programs.")))
+    own = (
+        base
+        for base in bases
+        if not base.__module__.startswith(("conclave.systems.actors.", "conclave.systems.programs."))
+    )
     functions = (value for base in own for value in own_members(base).values() if inspect.isfunction(value))
     return list(filter(None, map(method_source, functions)))
 

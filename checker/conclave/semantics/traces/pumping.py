@@ -32,8 +32,8 @@ from conclave.language.data.types import Plain, Type
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file, is_environment_file
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.trace import Trace
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.trace import Trace
 
 PUMP_ITERATIONS = 100
 """Number of iterations after which a loop is assumed to repeat forever."""

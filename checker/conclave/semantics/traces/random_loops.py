@@ -3,7 +3,7 @@
 from conclave.language.formulas.formula import Formula, always_eventually, step
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.trace import Trace
 
 
 def chooses_at_random(rule: Rule) -> bool:

@@ -8,10 +8,10 @@ from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
-from conclave.runs.growth import closes_loop
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.interpreter import Interpreter, Message, StepOutcome
-from conclave.runs.trace import Change, Trace, TraceStep, changes_between
+from conclave.semantics.interpreter.growth import closes_loop
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome
+from conclave.semantics.traces.trace import Change, Trace, TraceStep, changes_between
 
 
 class ReplayError(ConclaveError):

@@ -10,9 +10,9 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.formulas.formula import Atom, Formula, always, eventually, step
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, RuleKind
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 def must_expire(rule: Rule) -> bool:

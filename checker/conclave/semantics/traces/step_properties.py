@@ -22,10 +22,10 @@ from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Abstraction, Property, Scope, abstractions_of
 from conclave.language.steps import Step
-from conclave.runs.absolute_counters import absolute_model, with_absolute_counters
-from conclave.runs.interpreter import Interpreter, as_model_error
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import Trace, changes_between
+from conclave.semantics.interpreter.interpreter import Interpreter, as_model_error
+from conclave.semantics.traces.absolute_counters import absolute_model, with_absolute_counters
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace, changes_between
 
 
 class EveryStep:

@@ -1,6 +1,6 @@
 """A run of programs as people read it: in seconds, with the lines of the programs' own source.
 
-``programs/timeline/`` makes a timeline of a trace, and ``reports/timeline/`` shows it.
+``systems/programs/timeline/`` makes a timeline of a trace, and ``command/reports/timeline/`` shows it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
-from conclave.runs.trace_text import printable
+from conclave.semantics.traces.trace_text import printable
 
 
 class Direction(Enum):

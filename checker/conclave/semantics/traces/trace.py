@@ -17,10 +17,10 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.runs.display_hooks import render_picture, render_text
-from conclave.runs.interpreter import Message
-from conclave.runs.parties import node_type
-from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
+from conclave.semantics.interpreter.interpreter import Message
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.display_hooks import render_picture, render_text
+from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 
 @dataclass(frozen=True)

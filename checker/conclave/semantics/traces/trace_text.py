@@ -20,10 +20,10 @@ from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
-from conclave.runs.interpreter import Interpreter, Message
-from conclave.runs.parties import is_party_of, party_types
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
+from conclave.semantics.interpreter.interpreter import Interpreter, Message
+from conclave.semantics.interpreter.parties import is_party_of, party_types
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
 """Number of steps, from the start of the run, that are repeated."""

@@ -16,8 +16,8 @@ from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import within
 from conclave.language.steps import Step
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.absolute_counters import absolute_model
 
 BOUND_INCREMENTS = (4, 2, 1)
 """Amounts by which to raise the bounding parameters. The first that the model accepts is used."""

@@ -16,8 +16,8 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.language.data.types import FifoLeaf
-from conclave.transitions.expr import Expr, Op, Sort, postorder
-from conclave.transitions.system import CellState, Instance, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Op, Sort, postorder
+from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
 
 Rows = NDArray[np.int64]
 """A batch, of shape (states, columns)."""

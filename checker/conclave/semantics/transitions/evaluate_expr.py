@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from conclave.transitions.expr import Expr, Op, postorder
-from conclave.transitions.system import CellState, Instance, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Op, postorder
+from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
 
 # Every operator is total: both branches of an ITE are evaluated, also where one of them would divide by zero.
 _OPERATORS: dict[Op, Callable[..., Any]] = {

@@ -1,7 +1,7 @@
 """The log of a symbolic execution: each statement and condition reached, with its path condition.
 
-The audit (``audit/``) derives branch coverage from these logs. Logging builds no expressions, so it does not change the
-compiled system and costs little time.
+The audit (``engines/audit/``) derives branch coverage from these logs. Logging builds no expressions, so it does not
+change the compiled system and costs little time.
 """
 
 from __future__ import annotations
@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from conclave.frontend.core import Node
 from conclave.language.steps import Argument
-from conclave.transitions.expr import Expr
+from conclave.semantics.frontend.core import Node
+from conclave.semantics.transitions.expr import Expr
 
 
 class Reached(NamedTuple):

@@ -6,8 +6,8 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from conclave.transitions.batch import Column, scalar_value
-from conclave.transitions.expr import Expr, Op, Sort, postorder
+from conclave.semantics.transitions.batch import Column, scalar_value
+from conclave.semantics.transitions.expr import Expr, Op, Sort, postorder
 
 
 class Interval(NamedTuple):

@@ -2,8 +2,8 @@
 
 from conclave.language.formulas.formula import Atom
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, sorted_operands
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 
 class StateFormulas:

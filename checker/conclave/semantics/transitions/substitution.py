@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from conclave.transitions.expr import Expr, Op, Sort, Terms, cell_of, postorder
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, postorder
 
 _METHODS = {Op.NOT: "not_", Op.AND: "and_", Op.OR: "or_"}
 """The methods of ``Terms`` whose names differ from the values of their operators."""

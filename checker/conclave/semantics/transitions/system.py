@@ -14,9 +14,9 @@ from conclave.base.errors import Position
 from conclave.language.data.types import FifoLeaf, Leaf, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
-from conclave.runs.limits import Limit
-from conclave.transitions.execution_log import ExecutionLog, RuleExecution
-from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.transitions.execution_log import ExecutionLog, RuleExecution
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
 
 MAX_INITIAL = 10_000_000
 """Limit on the number of initial states that are enumerated."""
@@ -208,12 +208,13 @@ Condition = tuple[Decision, ...]
 
 
 class Reduction(NamedTuple):
-    """Which steps a search takes, and what it does before it stores a state; see ``confluence/conditions.py``.
+    """Which steps a search takes, and what it does before it stores a state; see ``engines/confluence/conditions.py``.
 
     eager: by index, the instances that it takes at once, if they are enabled and their condition holds.
     resets: new values for cells that are dead if a condition holds.
     initially_eager: the instances that may be eager in an initial state, which is stored nevertheless.
-    stubborn: by process, the condition under which only its steps are taken; see ``confluence/stubborn_sets.py``.
+    stubborn: by process, the condition under which only its steps are taken; see
+    ``engines/confluence/stubborn_sets.py``.
     """
 
     eager: Mapping[int, Condition]

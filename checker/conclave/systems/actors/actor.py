@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol, TypeVar
 
-from conclave.actors.predicates import truth_of
 from conclave.language.election import Claims
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
+from conclave.systems.actors.predicates import truth_of
 
 if TYPE_CHECKING:
-    from conclave.runs.subject import Subject
+    from conclave.semantics.requests.subject import Subject
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")

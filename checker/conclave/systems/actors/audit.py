@@ -9,18 +9,18 @@ from collections.abc import Hashable, Sequence
 from contextlib import ExitStack, closing
 from random import Random
 
-from conclave.actors.actor import overrides
-from conclave.actors.formatting import format_all_attributes, format_message, format_state
-from conclave.actors.local import Behavior, HiddenState, LocalState, MoveOutcome
-from conclave.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
-from conclave.actors.sandbox import capture_output
-from conclave.actors.snapshot import Snapshot
-from conclave.actors.tables import Tables
-from conclave.actors.walks import random_walk
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
+from conclave.systems.actors.actor import overrides
+from conclave.systems.actors.formatting import format_all_attributes, format_message, format_state
+from conclave.systems.actors.local import Behavior, HiddenState, LocalState, MoveOutcome
+from conclave.systems.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
+from conclave.systems.actors.sandbox import capture_output
+from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.actors.tables import Tables
+from conclave.systems.actors.walks import random_walk
 
 _BASE_BUDGET = 40_000
 """Snapshotted objects per test, in addition to a fraction of the work spent on the tables."""

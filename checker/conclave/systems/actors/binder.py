@@ -7,20 +7,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar
 
-from conclave.actors.actor import overrides
-from conclave.actors.config import ActorConfig
-from conclave.actors.constants import ActorConstants
-from conclave.actors.local import Behavior
-from conclave.actors.model import ActorSystem
-from conclave.actors.numbering import LookupKind, Numbering
-from conclave.actors.steps import STEP_KINDS
-from conclave.actors.tables import Tables
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.data.sizes import INITIAL_SIZE
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.systems.actors.actor import overrides
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.constants import ActorConstants
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.numbering import LookupKind, Numbering
+from conclave.systems.actors.steps import STEP_KINDS
+from conclave.systems.actors.tables import Tables
 
 
 class Binder:

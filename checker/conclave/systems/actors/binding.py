@@ -9,22 +9,22 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar, cast
 
-from conclave.actors.actor import Actor
-from conclave.actors.binder import Binder
-from conclave.actors.config import ActorConfig, config_of
-from conclave.actors.local import Behavior
-from conclave.actors.model import ActorSystem
-from conclave.actors.numbering import Numbering
-from conclave.actors.predicates import predicate_mistakes
-from conclave.actors.sandbox import Retuned
-from conclave.actors.steps import output_of
-from conclave.actors.tables import TABLES, GlobalPredicate, rightful
 from conclave.base.errors import UsageError
 from conclave.language.classes.binding import MAX_LEAVES, parameter_values
 from conclave.language.data.sizes import INITIAL_SIZE, SIZES, open_size
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.binder import Binder
+from conclave.systems.actors.config import ActorConfig, config_of
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.numbering import Numbering
+from conclave.systems.actors.predicates import predicate_mistakes
+from conclave.systems.actors.sandbox import Retuned
+from conclave.systems.actors.steps import output_of
+from conclave.systems.actors.tables import TABLES, GlobalPredicate, rightful
 
 _MAX_NODES = math.isqrt(MAX_LEAVES)
 """Each pair of nodes has a link, which is part of the state."""

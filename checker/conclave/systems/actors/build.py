@@ -7,12 +7,6 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from typing import Any, NamedTuple, cast
 
-from conclave.actors.actor import Actor
-from conclave.actors.binding import new_model_class
-from conclave.actors.config import declarations
-from conclave.actors.model import ActorSystem
-from conclave.actors.subject import SOURCE_PROPERTY, ActorSubject
-from conclave.actors.tables import GlobalPredicate, predicate_of
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.declarations import SUBJECT
 from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
@@ -22,6 +16,12 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.properties import NEGATION
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.binding import new_model_class
+from conclave.systems.actors.config import declarations
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.subject import SOURCE_PROPERTY, ActorSubject
+from conclave.systems.actors.tables import GlobalPredicate, predicate_of
 
 
 class _Property(NamedTuple):

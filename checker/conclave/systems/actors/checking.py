@@ -11,32 +11,32 @@ from dataclasses import replace
 from functools import partial
 from types import FrameType
 
-from conclave.actors.audit import HiddenStateAudit
-from conclave.actors.binding import rebind
-from conclave.actors.dead_handlers import handler_warnings
-from conclave.actors.endless import search_or_simulate
-from conclave.actors.growth import probe_growth
-from conclave.actors.last_tick import with_last_tick_named
-from conclave.actors.model import ActorSystem
-from conclave.actors.predicates import always_none_error
-from conclave.actors.replay import confirm
-from conclave.actors.tables import TABLES
-from conclave.actors.timelock import withhold_if_time_stops, withholding_untested_results
-from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.native.tables import HashedColumn
-from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.scope_text import NO_FAULTS, describe_faults
-from conclave.runs.subject import EngineCall, Subject
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.native.tables import HashedColumn
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import EngineCall, Subject
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.traces.trace import Trace
+from conclave.systems.actors.audit import HiddenStateAudit
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.dead_handlers import handler_warnings
+from conclave.systems.actors.endless import search_or_simulate
+from conclave.systems.actors.growth import probe_growth
+from conclave.systems.actors.last_tick import with_last_tick_named
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.predicates import always_none_error
+from conclave.systems.actors.replay import confirm
+from conclave.systems.actors.tables import TABLES
+from conclave.systems.actors.timelock import withhold_if_time_stops, withholding_untested_results
+from conclave.systems.actors.unreached import unreached_lines
 
 _MODEL_ONLY_FEATURES = {
     "every-n": "can be proved for every number of nodes",

@@ -6,13 +6,13 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
+from conclave.systems.actors.actor import HANDLERS, Actor, DeclaredAttribute
 
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 

@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 from typing import Any
 
-from conclave.actors.actor import has_local_is_rightful, overrides
-from conclave.actors.numbered_types import numbered_types
-from conclave.actors.tables import Tables
 from conclave.language.tables import Constants
+from conclave.systems.actors.actor import has_local_is_rightful, overrides
+from conclave.systems.actors.numbered_types import numbered_types
+from conclave.systems.actors.tables import Tables
 
 
 class ActorConstants(Constants):

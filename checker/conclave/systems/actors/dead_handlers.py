@@ -7,11 +7,11 @@ import inspect
 import re
 from collections.abc import Iterator
 
-from conclave.actors.actor import Actor
-from conclave.actors.local import Behavior
-from conclave.actors.predicates import PREDICATES
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.predicates import PREDICATES
 
 _HOOKS = ("on_start", "on_restart", "on_message", "on_timeout", *PREDICATES)
 

@@ -12,11 +12,11 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from conclave.actors.last_tick import Duration, longest_of
-from conclave.actors.local import Behavior
-from conclave.actors.process import Clock
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.last_tick import Duration, longest_of
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.process import Clock
 
 _NEVER = 50_000
 """Ticks. No ``last_tick`` is twice as late, and such a number stands for "never"."""

@@ -6,20 +6,20 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, cast
 
-from conclave.actors.binding import rebind
-from conclave.actors.growth import probe_growth
-from conclave.actors.model import ActorSystem
-from conclave.actors.sandbox import Retuned
-from conclave.actors.tables import TABLES
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.numerals import plural
 from conclave.language.data.sizes import INITIAL_SIZE, resized, size_overrides
 from conclave.language.network import ANY
-from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.merging import merge
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.merging import merge
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.growth import probe_growth
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.sandbox import Retuned
+from conclave.systems.actors.tables import TABLES
 
 _PATIENCE_SECONDS = 6.0
 """A search that takes longer, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""

@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
-from conclave.actors.actor import state_of
-from conclave.actors.runtime import Reply, Request, Runtime
-from conclave.actors.snapshot import attributes_of
 from conclave.base.deadline import GaveUp
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.actor import state_of
+from conclave.systems.actors.runtime import Reply, Request, Runtime
+from conclave.systems.actors.snapshot import attributes_of
 
 _MAX_DEPTH = 6
 _DATA = (type(None), int, float, str, bytes, bytearray, tuple, list, deque, set, frozenset, dict)

@@ -14,9 +14,9 @@ from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.import_draws import is_stdlib
 
 _ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
 _JUMPS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT")
@@ -43,7 +43,7 @@ def expose_pending_values(classes: Iterable[type]) -> None:
 
 
 def _rewrite_functions(namespace: dict[str, Any], file: str) -> None:
-    from conclave.actors.rewriting import HELPERS, HIDDEN
+    from conclave.systems.actors.rewriting import HELPERS, HIDDEN
 
     old, new = _versions(file, "".join(linecache.getlines(file, namespace)))
     for name, helper in (HELPERS | {"is_alive": lambda: True, "fatal": tuple}).items():
@@ -58,7 +58,7 @@ def _rewrite_functions(namespace: dict[str, Any], file: str) -> None:
 
 @cache
 def _versions(file: str, source: str) -> list[dict[tuple[str, int], list[CodeType]]]:
-    from conclave.actors.rewriting import rewrite
+    from conclave.systems.actors.rewriting import rewrite
 
     trees = ast.parse(source), rewrite(ast.parse(source), is_library=False)
     old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in trees)

@@ -9,13 +9,13 @@ from itertools import accumulate
 from random import Random
 from typing import Any
 
-from conclave.actors.actor import overrides
-from conclave.actors.formatting import format_value, has_type, user_attributes
-from conclave.actors.local import Behavior, LocalState
-from conclave.actors.process import CheckedProcess
-from conclave.actors.sandbox import Retuned, capture_output
-from conclave.actors.walks import random_walk
 from conclave.language.tables import ROW_LOCK
+from conclave.systems.actors.actor import overrides
+from conclave.systems.actors.formatting import format_value, has_type, user_attributes
+from conclave.systems.actors.local import Behavior, LocalState
+from conclave.systems.actors.process import CheckedProcess
+from conclave.systems.actors.sandbox import Retuned, capture_output
+from conclave.systems.actors.walks import random_walk
 
 _PROBE_WORK = 300_000
 _MIN_RECORDS = 5

@@ -3,10 +3,13 @@
 from collections.abc import Callable
 from dataclasses import replace
 
-from conclave.actors.binding import origin_of
-from conclave.actors.durations import longest_duration
-from conclave.actors.endless import simulate
-from conclave.actors.last_tick import (
+from conclave.base.numerals import plural
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.systems.actors.binding import origin_of
+from conclave.systems.actors.durations import longest_duration
+from conclave.systems.actors.endless import simulate
+from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     UNFINISHED,
     ends_at_last_tick,
@@ -15,10 +18,7 @@ from conclave.actors.last_tick import (
     withhold,
     withholding_partial_results,
 )
-from conclave.actors.model import ActorSystem
-from conclave.base.numerals import plural
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run, Verdict
+from conclave.systems.actors.model import ActorSystem
 
 _LONG_RUNS = {"runs": 4, "steps": 400}
 

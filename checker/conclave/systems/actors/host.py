@@ -15,10 +15,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from conclave.actors.config import ActorConfig
-from conclave.actors.runtime import Runtime
-from conclave.actors.wire import Codec, Malformed, Unencodable
 from conclave.base.errors import UsageError
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.runtime import Runtime
+from conclave.systems.actors.wire import Codec, Malformed, Unencodable
 
 Address = tuple[str, int]
 

@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import Position
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 MAX_EXTENDED_TICK = 150
 """A search goes further only if ``last_tick`` is given."""

@@ -18,14 +18,17 @@ from dataclasses import dataclass, field
 from itertools import dropwhile
 from typing import Any, ClassVar, NamedTuple
 
-from conclave.actors.actor import Actor, election_view, overrides, state_of
-from conclave.actors.config import ActorConfig
-from conclave.actors.dropped_coroutines import record_dropped_coroutines
-from conclave.actors.formatting import format_message, format_state, format_value
-from conclave.actors.frames import UnreadableState, expose_pending_values
-from conclave.actors.line_tracer import LineTracer, SourceLine
-from conclave.actors.predicates import truth_of
-from conclave.actors.process import (
+from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
+from conclave.language.tables import ROW_LOCK
+from conclave.systems.actors.actor import Actor, election_view, overrides, state_of
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.dropped_coroutines import record_dropped_coroutines
+from conclave.systems.actors.formatting import format_message, format_state, format_value
+from conclave.systems.actors.frames import UnreadableState, expose_pending_values
+from conclave.systems.actors.line_tracer import LineTracer, SourceLine
+from conclave.systems.actors.predicates import truth_of
+from conclave.systems.actors.process import (
     ActorEvent,
     ActorMove,
     CheckedProcess,
@@ -34,14 +37,11 @@ from conclave.actors.process import (
     InternedMessage,
     MachineView,
 )
-from conclave.actors.runtime import WaitKind
-from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
-from conclave.actors.shared_data import SharedData
-from conclave.actors.snapshot import Snapshot, attributes_of
-from conclave.actors.wire import Portability
-from conclave.base.errors import ModelFault, ModelMistake, Position
-from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
-from conclave.language.tables import ROW_LOCK
+from conclave.systems.actors.runtime import WaitKind
+from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
+from conclave.systems.actors.shared_data import SharedData
+from conclave.systems.actors.snapshot import Snapshot, attributes_of
+from conclave.systems.actors.wire import Portability
 
 MAX_OUTCOMES = 256
 _MAX_OUTPUT_LINES = 40

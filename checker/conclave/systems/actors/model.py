@@ -9,9 +9,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.constants import ActorConstants
-from conclave.actors.numbering import LookupKind
-from conclave.actors.tables import (
+from conclave.language.data.domains import Domain, Map, Range, Uniform
+from conclave.language.data.types import Type
+from conclave.language.election import Election
+from conclave.language.network import Network
+from conclave.language.params import UNLIMITED, Param
+from conclave.language.rules import fault, receive, rule, when, within
+from conclave.language.tables import look_up
+from conclave.language.timers import Ticks, count_down, runs
+from conclave.systems.actors.constants import ActorConstants
+from conclave.systems.actors.numbering import LookupKind
+from conclave.systems.actors.tables import (
     AFTER,
     ENABLED,
     LEADER,
@@ -25,14 +33,6 @@ from conclave.actors.tables import (
     WITHIN,
     Tables,
 )
-from conclave.language.data.domains import Domain, Map, Range, Uniform
-from conclave.language.data.types import Type
-from conclave.language.election import Election
-from conclave.language.network import Network
-from conclave.language.params import UNLIMITED, Param
-from conclave.language.rules import fault, receive, rule, when, within
-from conclave.language.tables import look_up
-from conclave.language.timers import Ticks, count_down, runs
 
 START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, LookupKind)
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from conclave.actors.formatting import format_message
-from conclave.actors.numbering import LookupKind
-from conclave.actors.tables import Tables
 from conclave.language.tables import NumberedType
+from conclave.systems.actors.formatting import format_message
+from conclave.systems.actors.numbering import LookupKind
+from conclave.systems.actors.tables import Tables
 
 _UNSET = "unset"
 _MAX_SHOWN_ATTRIBUTES = 10

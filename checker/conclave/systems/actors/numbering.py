@@ -9,12 +9,12 @@ from itertools import permutations
 from random import Random
 from typing import NamedTuple
 
-from conclave.actors.actor import overrides
-from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, EventKind, InternedMessage
-from conclave.actors.walks import random_walk
 from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.errors import ModelMistake
+from conclave.systems.actors.actor import overrides
+from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
+from conclave.systems.actors.walks import random_walk
 
 _WARM_UP_RUNS = 200
 _STABLE_RUNS = 15

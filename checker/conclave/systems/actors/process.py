@@ -11,11 +11,11 @@ from enum import Enum, IntEnum
 from random import Random
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import election_view, state_of
-from conclave.actors.config import ActorConfig
-from conclave.actors.line_tracer import LineTracer
-from conclave.actors.runtime import Runtime, WaitKind
-from conclave.actors.snapshot import Snapshot
+from conclave.systems.actors.actor import election_view, state_of
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.line_tracer import LineTracer
+from conclave.systems.actors.runtime import Runtime, WaitKind
+from conclave.systems.actors.snapshot import Snapshot
 
 REQUEST_NUMBERS = 4
 """Request numbers wrap around here, which keeps the state space finite."""

@@ -9,17 +9,17 @@ from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 
-from conclave.actors.actor import HANDLERS, Actor, Actors
-from conclave.actors.audit import HiddenStateAudit
-from conclave.actors.local import LocalState, MoveOutcome
-from conclave.actors.model import ActorSystem
-from conclave.actors.sandbox import capture_output
-from conclave.actors.steps import outcome_of
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
 from conclave.language.tables import ROW_LOCK
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import format_step
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import format_step
+from conclave.systems.actors.actor import HANDLERS, Actor, Actors
+from conclave.systems.actors.audit import HiddenStateAudit
+from conclave.systems.actors.local import LocalState, MoveOutcome
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.sandbox import capture_output
+from conclave.systems.actors.steps import outcome_of
 
 _LOOP_ITERATIONS = 3
 """Number of times that the loop of a lasso is replayed."""

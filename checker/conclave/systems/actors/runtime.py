@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any, cast
 
-from conclave.actors.actor import Actor, overrides
-from conclave.actors.config import ActorConfig
+from conclave.systems.actors.actor import Actor, overrides
+from conclave.systems.actors.config import ActorConfig
 
 
 @dataclass(frozen=True)

@@ -23,14 +23,14 @@ from traceback import walk_stack
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib, resolve, syntax_tree
-from conclave.actors.line_tracer import lines_of, user_functions
-from conclave.actors.shared_data import SharedData
-from conclave.actors.snapshot import LOCK, Snapshot
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.locks import FORK_LOCK
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.import_draws import is_stdlib, resolve, syntax_tree
+from conclave.systems.actors.line_tracer import lines_of, user_functions
+from conclave.systems.actors.shared_data import SharedData
+from conclave.systems.actors.snapshot import LOCK, Snapshot
 
 _CLOCK = "a clock", "count ticks with self.set_timer(name, ticks) or await self.sleep(ticks)"
 _RANDOMNESS = "a source of random numbers", "write self.choose(options, at_random=True); as an id, use self.me"

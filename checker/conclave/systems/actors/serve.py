@@ -5,13 +5,13 @@ from os import PathLike
 from pathlib import Path
 from typing import Any
 
-from conclave.actors.actor import Actor
-from conclave.actors.config import config_of, declarations
-from conclave.actors.host import Address, Host
 from conclave.base.errors import UsageError
 from conclave.base.numerals import agreeing
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.config import config_of, declarations
+from conclave.systems.actors.host import Address, Host
 
 LOOPBACK = "127.0.0.1"
 FIRST_PORT = 7400

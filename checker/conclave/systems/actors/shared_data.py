@@ -15,14 +15,14 @@ from dataclasses import dataclass, field
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
-from conclave.actors.actor import Actor, DeclaredAttribute
-from conclave.actors.import_draws import find_draw, is_stdlib
-from conclave.actors.snapshot import CACHE, Snapshot
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.actor import Actor, DeclaredAttribute
+from conclave.systems.actors.import_draws import find_draw, is_stdlib
+from conclave.systems.actors.snapshot import CACHE, Snapshot
 
 _MISSING = object()
 _HARMLESS = 'if it affects no actor, write harmless = ("{}",)'

@@ -24,7 +24,7 @@ from functools import cache
 from operator import attrgetter
 from typing import Any
 
-from conclave.actors.frames import UnreadableState, blocked_frames, suspended_frame
+from conclave.systems.actors.frames import UnreadableState, blocked_frames, suspended_frame
 
 _PLAIN = {int, str, bytes, type(None)}
 _BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)

@@ -8,7 +8,7 @@ from collections import defaultdict
 from enum import Enum
 from typing import Any
 
-from conclave.actors.config import ActorConfig
+from conclave.systems.actors.config import ActorConfig
 
 UNKNOWN: Any = object()
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from conclave.actors.local import LocalState, MoveOutcome
-from conclave.actors.model import ActorSystem
-from conclave.actors.numbering import LookupKind
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.model import State
 from conclave.language.steps import Step
+from conclave.systems.actors.local import LocalState, MoveOutcome
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.numbering import LookupKind
 
 STEP_KINDS = {
     "on_start": LookupKind.START,

@@ -7,29 +7,29 @@ from contextlib import AbstractContextManager, ExitStack, closing, contextmanage
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors import checking, replay
-from conclave.actors.actor import Actor, Actors, overrides
-from conclave.actors.binder import Binder
-from conclave.actors.binding import origin_of
-from conclave.actors.config import ActorConfig
-from conclave.actors.formatting import format_value, has_type
-from conclave.actors.horizon import check_far_enough
-from conclave.actors.local import LocalState
-from conclave.actors.model import ActorSystem
-from conclave.actors.process import REQUEST_NUMBERS
-from conclave.actors.sandbox import capture_output
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model, State
 from conclave.language.tables import ROW_LOCK
-from conclave.runs.election_properties import election_property_names, unclaimed_properties
-from conclave.runs.subject import Advice, EngineCall, Subject
+from conclave.semantics.requests.subject import Advice, EngineCall, Subject
+from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
+from conclave.systems.actors import checking, replay
+from conclave.systems.actors.actor import Actor, Actors, overrides
+from conclave.systems.actors.binder import Binder
+from conclave.systems.actors.binding import origin_of
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.formatting import format_value, has_type
+from conclave.systems.actors.horizon import check_far_enough
+from conclave.systems.actors.local import LocalState
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.process import REQUEST_NUMBERS
+from conclave.systems.actors.sandbox import capture_output
 
 if TYPE_CHECKING:
     from conclave.language.properties import Property
-    from conclave.runs.request import Request
-    from conclave.runs.trace import Trace, TraceStep
-    from conclave.runs.verdict import Run
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.traces.trace import Trace, TraceStep
 
 SOURCE_PROPERTY = "__conclave_source_property__"
 """Attribute of a property of the model, with the author's ``function`` and the ``predicate`` that calls it."""

@@ -9,17 +9,17 @@ from functools import partial
 from itertools import accumulate
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import Actor, Actors
-from conclave.actors.growth import describe_growth
-from conclave.actors.local import LocalState, MoveOutcome
-from conclave.actors.numbering import LookupKind, Numbering, alternatives
-from conclave.actors.predicates import truth_of
-from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.data.sizes import INFINITE_SIZE, Overflow, Size
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.tables import WORD_BITS, Constants, Table
+from conclave.systems.actors.actor import Actor, Actors
+from conclave.systems.actors.growth import describe_growth
+from conclave.systems.actors.local import LocalState, MoveOutcome
+from conclave.systems.actors.numbering import LookupKind, Numbering, alternatives
+from conclave.systems.actors.predicates import truth_of
+from conclave.systems.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 
 TABLES = Size("tables")
 """The open size whose values are the generations of ``TableShape``."""

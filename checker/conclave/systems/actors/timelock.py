@@ -13,20 +13,20 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
-from conclave.actors.local import Behavior, LocalState, MoveOutcome
-from conclave.actors.model import ActorSystem
-from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.steps import outcome_of
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, check_deadlines, interruptible
 from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.memory_limit import memory_remedy
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.memory_limit import memory_remedy
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.steps import outcome_of
 
 if TYPE_CHECKING:
-    from conclave.search.exploration import Exploration
+    from conclave.engines.search.exploration import Exploration
 
 _Timer = tuple[int, Hashable]
 """A process, and the name of one of its timers."""
@@ -130,7 +130,7 @@ def _transition(local: LocalState, event: ActorEvent, outcome: MoveOutcome) -> _
 
 def _find_timelock(request: Request) -> Stop | None:
     """Search again, with the steps that the first search has tabulated."""
-    from conclave.search.exploration import explore
+    from conclave.engines.search.exploration import explore
 
     exploration = explore(request, for_graph=True)
     if exploration.interrupted:
@@ -153,8 +153,8 @@ def _urgent_cycles(exploration: Exploration, may_have_exit: bool) -> Iterator[li
     """Yield the states of each SCC of urgent steps that has a cycle. An exit is an urgent step that leaves the SCC."""
     import numpy as np
 
-    from conclave.liveness.graph.scc import find_sccs
-    from conclave.liveness.run_graph import RunGraph
+    from conclave.engines.liveness.graph.scc import find_sccs
+    from conclave.engines.liveness.run_graph import RunGraph
 
     runs = RunGraph(exploration)
     is_urgent = np.array([rule.timing is Timing.PROMPT for rule in exploration.system.rules])
@@ -219,7 +219,7 @@ def _can_wait_forever(timer: _Timer | None, states: Sequence[int], edges: Sequen
     """
     import numpy as np
 
-    from conclave.liveness.graph.scc import find_sccs
+    from conclave.engines.liveness.graph.scc import find_sccs
 
     kept = [
         [edge for edge in outgoing if edge.target is not None and timer not in edge.restarted] for outgoing in edges

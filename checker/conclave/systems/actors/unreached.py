@@ -4,13 +4,13 @@ import ast
 import linecache
 from collections.abc import Iterable, Iterator, Sequence
 
-from conclave.actors.actor import Actor
-from conclave.actors.line_tracer import lines_of, user_functions
-from conclave.actors.local import Behavior
-from conclave.actors.predicates import PREDICATES
-from conclave.actors.static_conditions import ConstantEvaluator
 from conclave.language.classes.marks import MARK_KINDS
-from conclave.runs.coverage import UnreachedLines
+from conclave.semantics.results.coverage import UnreachedLines
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.line_tracer import lines_of, user_functions
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.predicates import PREDICATES
+from conclave.systems.actors.static_conditions import ConstantEvaluator
 
 Method = ast.FunctionDef | ast.AsyncFunctionDef
 

@@ -10,10 +10,10 @@ from collections.abc import Hashable, Iterator, Sequence
 from functools import singledispatch
 from random import Random
 
-from conclave.actors.actor import overrides
-from conclave.actors.local import Behavior, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.language.network import ANY
+from conclave.systems.actors.actor import overrides
+from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome
+from conclave.systems.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""

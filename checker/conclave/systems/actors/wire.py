@@ -19,11 +19,11 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 
-from conclave.actors.actor import Actor
-from conclave.actors.formatting import format_value
-from conclave.actors.frames import UnreadableState
-from conclave.actors.runtime import Reply, Request
-from conclave.actors.snapshot import Snapshot, attributes_of, layout
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.formatting import format_value
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.actors.runtime import Reply, Request
+from conclave.systems.actors.snapshot import Snapshot, attributes_of, layout
 
 _MAX_DEPTH = 100
 _AGAIN = "<again>"

@@ -14,7 +14,7 @@ from conclave.base.shrinking import shrink_by_halving
 from conclave.language.model import did_you_mean
 from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
-from conclave.runs.scope_text import belongs_to_environment
+from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.conformance.abstraction import denotes
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
 from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState

@@ -16,10 +16,10 @@ from conclave.language.model import Model, State, did_you_mean
 from conclave.language.network import Links, Order
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Message, StepOutcome
-from conclave.runs.replay import trace_step
-from conclave.runs.scope_text import belongs_to_environment
-from conclave.runs.trace import Trace
+from conclave.semantics.interpreter.interpreter import Message, StepOutcome
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.traces.replay import trace_step
+from conclave.semantics.traces.trace import Trace
 from conclave.systems.conformance.abstraction import TypeMismatch, denotes, to_model_value
 from conclave.systems.conformance.driver import CallTimeout, SystemDriver
 from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState, VariableSlot

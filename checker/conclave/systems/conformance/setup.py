@@ -8,19 +8,19 @@ from typing import Any
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.compiler.compile import compile_model
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.data.values import show
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.native.compiled import compile_native
-from conclave.native.successors import successors
-from conclave.runs.absolute_counters import absolute_model, shift_step
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.runs.parties import parties
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.parties import parties
+from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.native.successors import successors
+from conclave.semantics.traces.absolute_counters import absolute_model, shift_step
 
 CACHE_SIZE = 100_000
 

@@ -4,7 +4,7 @@ from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
 

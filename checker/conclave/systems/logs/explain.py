@@ -18,11 +18,11 @@ from conclave.language.data.counters import ABSOLUTE_SPREAD, map_counters
 from conclave.language.faults.links import depends_on_parameter
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.parties import node_type
-from conclave.runs.replay import trace_step
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.semantics.traces.replay import trace_step
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.coverage_gaps import describe_coverage_gap
 from conclave.systems.logs.elections import FailedElection, failed_elections
 from conclave.systems.logs.event import HEARD, SEEN, Event, Line, Logs

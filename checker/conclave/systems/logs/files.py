@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise, product
 
 from conclave.base.errors import UsageError
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import ActKind
 from conclave.systems.logs.event import Line, Logs
 from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, formats

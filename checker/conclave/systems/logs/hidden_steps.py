@@ -14,7 +14,7 @@ from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
 from conclave.language.timers import bound_timers
-from conclave.runs.interpreter import Message, StepOutcome
+from conclave.semantics.interpreter.interpreter import Message, StepOutcome
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.step_matcher import StepMatcher
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import Any
 
-from conclave.runs.trace import Trace
+from conclave.semantics.traces.trace import Trace
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind, Line
 from conclave.systems.logs.value_matching import NodeNames

@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from conclave.base.numerals import agreeing, plural
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
 

@@ -15,7 +15,7 @@ from itertools import chain, product
 from math import inf
 
 from conclave.language.model import State
-from conclave.runs.interpreter import Message
+from conclave.semantics.interpreter.interpreter import Message
 from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
 from conclave.systems.logs.hidden_steps import HiddenSteps, MatchedStep
 from conclave.systems.logs.sent_messages import SentMessages

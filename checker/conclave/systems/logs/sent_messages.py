@@ -15,7 +15,7 @@ from typing import Any
 from conclave.language.data.types import Plain, RecordType
 from conclave.language.model import State
 from conclave.language.network import Order
-from conclave.runs.interpreter import Message
+from conclave.semantics.interpreter.interpreter import Message
 from conclave.systems.logs.event import Event
 from conclave.systems.logs.hidden_steps import MatchedStep
 from conclave.systems.logs.step_matcher import StepMatcher

@@ -13,7 +13,7 @@ from conclave.language.data.types import MapType, Plain
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, Message, StepOutcome
+from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome
 from conclave.systems.logs.event import HEARD, SEEN, UNSPECIFIED, Event
 from conclave.systems.logs.value_matching import NodeNames
 

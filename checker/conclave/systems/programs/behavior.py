@@ -20,35 +20,35 @@ from functools import partial
 from types import ModuleType
 from typing import Any
 
-from conclave.actors.actor import HANDLERS, Actor, overrides
-from conclave.actors.formatting import format_state
-from conclave.actors.frames import UnreadableState
-from conclave.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
-from conclave.actors.sandbox import capture_output, without_collector
-from conclave.actors.walks import random_walk
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
-from conclave.programs import departures
-from conclave.programs.config import ProgramConfig
-from conclave.programs.directory import DirectoryProcess, sharing_mistakes
-from conclave.programs.formatting import format_option, format_packet, format_program
-from conclave.programs.growth import is_private, is_time, own_name
-from conclave.programs.loading.modules import Modules
-from conclave.programs.machine.gaps import as_failure
-from conclave.programs.machine.packets import Alarm, Reset
-from conclave.programs.machine.peers import has_silence
-from conclave.programs.machine.scheduler import Machine, Unshown
-from conclave.programs.network_scope import describe_network, describe_outages
-from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest, script_mistakes
-from conclave.programs.program import Program, SharedDirectory
-from conclave.programs.servers.parties import servers_of
-from conclave.programs.servers.server import Server
-from conclave.programs.servers.timed_process import TimedServerProcess
-from conclave.programs.unreadable import unreadable_variable
-from conclave.programs.walks import ProgramWalk
+from conclave.systems.actors.actor import HANDLERS, Actor, overrides
+from conclave.systems.actors.formatting import format_state
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
+from conclave.systems.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
+from conclave.systems.actors.sandbox import capture_output, without_collector
+from conclave.systems.actors.walks import random_walk
+from conclave.systems.programs import departures
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.directory import DirectoryProcess, sharing_mistakes
+from conclave.systems.programs.formatting import format_option, format_packet, format_program
+from conclave.systems.programs.growth import is_private, is_time, own_name
+from conclave.systems.programs.loading.modules import Modules
+from conclave.systems.programs.machine.gaps import as_failure
+from conclave.systems.programs.machine.packets import Alarm, Reset
+from conclave.systems.programs.machine.peers import has_silence
+from conclave.systems.programs.machine.scheduler import Machine, Unshown
+from conclave.systems.programs.network_scope import describe_network, describe_outages
+from conclave.systems.programs.process import ProgramProcess, Remains, ServerProcess, as_guest, script_mistakes
+from conclave.systems.programs.program import Program, SharedDirectory
+from conclave.systems.programs.servers.parties import servers_of
+from conclave.systems.programs.servers.server import Server
+from conclave.systems.programs.servers.timed_process import TimedServerProcess
+from conclave.systems.programs.unreadable import unreadable_variable
+from conclave.systems.programs.walks import ProgramWalk
 
 _PROTOCOLS = {"net": "udp", "tcp": "tcp"}
 """For each network of the model, the feature that needs it."""

@@ -3,16 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.actors.binder import Binder
-from conclave.actors.config import ActorConfig
-from conclave.actors.model import ActorSystem
 from conclave.language import timers
 from conclave.language.classes.bound_rules import Rule
-from conclave.programs import leaderless
-from conclave.programs.behavior import ProgramBehavior
-from conclave.programs.config import ProgramConfig
-from conclave.programs.constants import ProgramConstants
-from conclave.programs.world import World
+from conclave.systems.actors.binder import Binder
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.programs import leaderless
+from conclave.systems.programs.behavior import ProgramBehavior
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.constants import ProgramConstants
+from conclave.systems.programs.world import World
 
 
 class ProgramBinder(Binder):

@@ -8,8 +8,6 @@ from collections.abc import Callable, Container, Iterable
 from dataclasses import replace
 from functools import cache
 
-from conclave.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
-from conclave.actors.local import HiddenState
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake
@@ -18,24 +16,14 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
 from conclave.base.worker import WorkerFailed, wait_for_message
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
-from conclave.programs.horizon import ends_too_early
-from conclave.programs.leaderless import LEADER_WITHIN
-from conclave.programs.live.beside import SEED as DEFAULT_SEED
-from conclave.programs.live.beside import RunsBeside
-from conclave.programs.live.binding import LiveSystem
-from conclave.programs.live.replay import Finding, Leaderless, Replayer
-from conclave.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
-from conclave.programs.model import ProgramSystem
-from conclave.programs.remarks import with_tiny_tick
-from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.merging import merge
-from conclave.runs.outage import NO_LIVE_LEADER, Outage
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import (
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.merging import merge
+from conclave.semantics.results.outage import NO_LIVE_LEADER, Outage
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import (
     ALL_DECIDED,
     STOPPED_AT_ERROR,
     Outcome,
@@ -45,6 +33,18 @@ from conclave.runs.verdict import (
     VerdictBuilder,
     with_preamble,
 )
+from conclave.semantics.traces.trace import Trace
+from conclave.systems.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
+from conclave.systems.actors.local import HiddenState
+from conclave.systems.programs.horizon import ends_too_early
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+from conclave.systems.programs.live.beside import SEED as DEFAULT_SEED
+from conclave.systems.programs.live.beside import RunsBeside
+from conclave.systems.programs.live.binding import LiveSystem
+from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer
+from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.remarks import with_tiny_tick
 
 RUN_SECONDS = 20.0
 """Without a time limit, live runs take this much processor time if nothing else can decide."""

@@ -12,15 +12,15 @@ from contextlib import suppress
 from types import AsyncGeneratorType, CoroutineType, FrameType, GeneratorType
 from typing import Any
 
-from conclave.actors.frames import variables_of
-from conclave.actors.process import CheckedProcess
-from conclave.programs import departures
-from conclave.programs.identity.fingerprint import is_guest, is_host_class
-from conclave.programs.loading.modules import Modules
-from conclave.programs.machine.finalizers import DISABLED
-from conclave.programs.machine.scheduler import Machine, Phrase, Thread, Unshown, current, frames_of
-from conclave.programs.machine.sockets import Socket
-from conclave.programs.world import World
+from conclave.systems.actors.frames import variables_of
+from conclave.systems.actors.process import CheckedProcess
+from conclave.systems.programs import departures
+from conclave.systems.programs.identity.fingerprint import is_guest, is_host_class
+from conclave.systems.programs.loading.modules import Modules
+from conclave.systems.programs.machine.finalizers import DISABLED
+from conclave.systems.programs.machine.scheduler import Machine, Phrase, Thread, Unshown, current, frames_of
+from conclave.systems.programs.machine.sockets import Socket
+from conclave.systems.programs.world import World
 
 _OF_CHECKER = (CheckedProcess, FrameType, Machine, Modules, Thread, World)
 _FRAMES = {GeneratorType: "gi_frame", CoroutineType: "cr_frame", AsyncGeneratorType: "ag_frame"}

@@ -4,8 +4,8 @@ import math
 from collections.abc import Iterator
 from itertools import pairwise
 
-from conclave.actors.last_tick import Duration, longest_of
 from conclave.base.errors import Position
+from conclave.systems.actors.last_tick import Duration, longest_of
 
 Site = tuple[str, int, int]
 """The file and line of an operator, and a number that tells it from others. A store has no file."""

@@ -5,11 +5,11 @@ from functools import lru_cache
 from types import FunctionType, MethodType
 from typing import Any
 
-from conclave.actors.config import ActorConfig, declarations
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.programs.program import SHARED_PARTY, Program
-from conclave.programs.world import World
+from conclave.systems.actors.config import ActorConfig, declarations
+from conclave.systems.programs.program import SHARED_PARTY, Program
+from conclave.systems.programs.world import World
 
 ADDED_SETTINGS = {"random_options": 8, "preemptions": 0, "skew": 0, "hash_seeds": 4, "late_starts": 0, "tcp_timeout": 0}
 """The defaults of the parameters whose names a program may use for parameters of its own."""

@@ -3,15 +3,15 @@
 from collections.abc import Mapping
 from typing import Any
 
-from conclave.actors.actor import Actor
-from conclave.actors.constants import ActorConstants
-from conclave.actors.tables import Tables
 from conclave.language.tables import Table
-from conclave.programs.behavior import ProgramBehavior
-from conclave.programs.compared import STORE
-from conclave.programs.machine.packets import Datagram
-from conclave.programs.machine.peers import has_link_faults, has_silence, keeps_orphans
-from conclave.programs.program import Program, SharedDirectory
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.constants import ActorConstants
+from conclave.systems.actors.tables import Tables
+from conclave.systems.programs.behavior import ProgramBehavior
+from conclave.systems.programs.compared import STORE
+from conclave.systems.programs.machine.packets import Datagram
+from conclave.systems.programs.machine.peers import has_link_faults, has_silence, keeps_orphans
+from conclave.systems.programs.program import Program, SharedDirectory
 
 SPAN, LISTENS, AWAITED, LATE, ENDED, FAILED, LAST_LEADER, PEERS = range(8)
 """Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""

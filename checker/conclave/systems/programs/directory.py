@@ -9,18 +9,18 @@ from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
-from conclave.actors.process import MachineView, unwatched
-from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine import pids
-from conclave.programs.machine.file_system import Contents, home_of, mount_of, shared_volume
-from conclave.programs.machine.locks import OF_PROCESS
-from conclave.programs.machine.packets import FileCall, FileResult
-from conclave.programs.machine.volume import Caller, Unsupported
-from conclave.programs.process import VirtualProcess
-from conclave.programs.world import World
+from conclave.systems.actors.process import MachineView, unwatched
+from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine.file_system import Contents, home_of, mount_of, shared_volume
+from conclave.systems.programs.machine.locks import OF_PROCESS
+from conclave.systems.programs.machine.packets import FileCall, FileResult
+from conclave.systems.programs.machine.volume import Caller, Unsupported
+from conclave.systems.programs.process import VirtualProcess
+from conclave.systems.programs.world import World
 
 _MAX_PATHS = 3
 

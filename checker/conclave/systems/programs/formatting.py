@@ -10,16 +10,16 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, cast
 
-from conclave.actors.formatting import election_parts, flatten, format_message, format_value, has_type
-from conclave.programs.machine import pids
-from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
-from conclave.programs.machine.scheduler import Phrase
-from conclave.programs.machine.volume import Opened, Status
-from conclave.programs.pickles import format_pickles
+from conclave.systems.actors.formatting import election_parts, flatten, format_message, format_value, has_type
+from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
+from conclave.systems.programs.machine.scheduler import Phrase
+from conclave.systems.programs.machine.volume import Opened, Status
+from conclave.systems.programs.pickles import format_pickles
 
 if TYPE_CHECKING:
-    from conclave.programs.process import ProgramProcess
-    from conclave.programs.servers.server import Server
+    from conclave.systems.programs.process import ProgramProcess
+    from conclave.systems.programs.servers.server import Server
 
 _MAX_WORD = 36
 _MAX_PAYLOAD = 160

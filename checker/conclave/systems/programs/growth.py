@@ -1,4 +1,4 @@
-"""Names what keeps growing in a program in the program's own terms. ``actors/growth.py`` finds it."""
+"""Names what keeps growing in a program in the program's own terms. ``systems/actors/growth.py`` finds it."""
 
 import linecache
 import os
@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from conclave.programs.machine.arithmetic import unit_of_wall_time
+from conclave.systems.programs.machine.arithmetic import unit_of_wall_time
 
 _VARIABLE = re.compile(r"self\.(?:globals|locals)\['(\w+)'\]")
 _PRIVATE = re.compile(r"self\._|self\.disk\['_")

@@ -4,13 +4,13 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
-from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, ends_at_last_tick, too_early, withhold
-from conclave.programs.model import ProgramSystem
-from conclave.programs.world import World
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.request import Request
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.scope_text import describe_scope
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, ends_at_last_tick, too_early, withhold
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.world import World
 
 _LAST_TICK = Limit(LimitKind.LAST_TICK, "last_tick")
 _COARSE_TICKS = 10

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.network import ANY
-from conclave.programs import departures
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine.peers import CONNECTS
-from conclave.programs.machine.traits import SKEWED
-from conclave.programs.model import ProgramSystem
-from conclave.programs.world import World
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.systems.programs import departures
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine.peers import CONNECTS
+from conclave.systems.programs.machine.traits import SKEWED
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.world import World
 
 
 def reject_idle_faults(result: Run) -> Run:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from conclave.actors.model import CRASH
 from conclave.language.classes.overriding import override
 from conclave.language.data.domains import Range, Set, Var
 from conclave.language.rules import invariant, when, within
 from conclave.language.timers import count_down, runs
-from conclave.programs.model import ProgramSystem
+from conclave.systems.actors.model import CRASH
+from conclave.systems.programs.model import ProgramSystem
 
 LEADER_WITHIN = "leader within"
 """The name of the property, and of its method. With an underscore, a ``Param`` of the user's class would hide that."""

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.model import ActorSystem
-from conclave.actors.tables import RUNNING
 from conclave.language.classes.overriding import override
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Var
@@ -15,7 +13,9 @@ from conclave.language.partitions import side_of
 from conclave.language.rules import fault, rule, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
-from conclave.programs.constants import LISTENS, PEERS, ProgramConstants
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.tables import RUNNING
+from conclave.systems.programs.constants import LISTENS, PEERS, ProgramConstants
 
 RESET = 0
 """The number of the message ``Reset``."""

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from types import CoroutineType, FrameType
 from typing import Any
 
-from conclave.actors.frames import variables_of
-from conclave.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
-from conclave.programs.machine.scheduler import frames_of, is_users
+from conclave.systems.actors.frames import variables_of
+from conclave.systems.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
+from conclave.systems.programs.machine.scheduler import frames_of, is_users
 
 
 class Locals(Mapping[str, Any]):

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar
 
-from conclave.actors.model import CRASH, MESSAGE, Numbered
-from conclave.actors.tables import RUNNING
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Map, Range, Uniform
 from conclave.language.election import Election
@@ -13,9 +11,21 @@ from conclave.language.params import Param
 from conclave.language.rules import fault, receive, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, skip_ticks
-from conclave.programs.config import ADDED_SETTINGS
-from conclave.programs.constants import AWAITED, ENDED, FAILED, LAST_LEADER, LATE, LEADER, SPAN, TERM, ProgramConstants
-from conclave.programs.links import ProgramLinks
+from conclave.systems.actors.model import CRASH, MESSAGE, Numbered
+from conclave.systems.actors.tables import RUNNING
+from conclave.systems.programs.config import ADDED_SETTINGS
+from conclave.systems.programs.constants import (
+    AWAITED,
+    ENDED,
+    FAILED,
+    LAST_LEADER,
+    LATE,
+    LEADER,
+    SPAN,
+    TERM,
+    ProgramConstants,
+)
+from conclave.systems.programs.links import ProgramLinks
 
 
 class ProgramSystem(ProgramLinks):

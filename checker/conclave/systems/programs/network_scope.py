@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 
-from conclave.programs import departures
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine.endpoints import LOOPBACK
-from conclave.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
-from conclave.programs.program import Program, SharedDirectory
-from conclave.programs.servers.server import Server
-from conclave.programs.world import World
+from conclave.systems.programs import departures
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine.endpoints import LOOPBACK
+from conclave.systems.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
+from conclave.systems.programs.program import Program, SharedDirectory
+from conclave.systems.programs.servers.server import Server
+from conclave.systems.programs.world import World
 
 
 def describe_network(config: ProgramConfig) -> Iterator[str]:

@@ -5,7 +5,7 @@ import pickle
 import re
 from typing import Any
 
-from conclave.actors.formatting import format_value
+from conclave.systems.actors.formatting import format_value
 
 _PICKLE = re.compile(rb"\x80[\x02-\x05].*\.", re.DOTALL)
 

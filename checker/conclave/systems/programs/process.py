@@ -11,9 +11,11 @@ from traceback import walk_tb
 from types import BuiltinFunctionType, CoroutineType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
-from conclave.actors.actor import election_view
-from conclave.actors.formatting import has_type
-from conclave.actors.process import (
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.diagnostics.source_positions import class_position
+from conclave.systems.actors.actor import election_view
+from conclave.systems.actors.formatting import has_type
+from conclave.systems.actors.process import (
     MAX_EFFECTS,
     ActorEvent,
     ActorMove,
@@ -23,27 +25,25 @@ from conclave.actors.process import (
     disk_snapshot,
     unwatched,
 )
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import Retuned, StepAborted
-from conclave.actors.snapshot import Snapshot
-from conclave.base.errors import ModelMistake, Position
-from conclave.language.diagnostics.source_positions import class_position
-from conclave.programs import departures
-from conclave.programs.collector import finalize_garbage, known_tasks, left_at_exit, may_collect, take_garbage
-from conclave.programs.config import ProgramConfig
-from conclave.programs.identity.fingerprint import Fingerprint, live_variables
-from conclave.programs.identity.journal import Change
-from conclave.programs.loading.compiled import NotVirtual
-from conclave.programs.loading.modules import Modules
-from conclave.programs.local_variables import Locals
-from conclave.programs.machine import pids
-from conclave.programs.machine.endpoints import ANY_HOST, Endpoint
-from conclave.programs.machine.file_system import FileSystem, home_of
-from conclave.programs.machine.gaps import as_failure
-from conclave.programs.machine.network import Network
-from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
-from conclave.programs.machine.peers import Status, has_timed_out, keeps_orphans, status_of
-from conclave.programs.machine.scheduler import (
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import Retuned, StepAborted
+from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.programs import departures
+from conclave.systems.programs.collector import finalize_garbage, known_tasks, left_at_exit, may_collect, take_garbage
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.identity.fingerprint import Fingerprint, live_variables
+from conclave.systems.programs.identity.journal import Change
+from conclave.systems.programs.loading.compiled import NotVirtual
+from conclave.systems.programs.loading.modules import Modules
+from conclave.systems.programs.local_variables import Locals
+from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine.endpoints import ANY_HOST, Endpoint
+from conclave.systems.programs.machine.file_system import FileSystem, home_of
+from conclave.systems.programs.machine.gaps import as_failure
+from conclave.systems.programs.machine.network import Network
+from conclave.systems.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
+from conclave.systems.programs.machine.peers import Status, has_timed_out, keeps_orphans, status_of
+from conclave.systems.programs.machine.scheduler import (
     Machine,
     Phrase,
     Unshown,
@@ -52,10 +52,10 @@ from conclave.programs.machine.scheduler import (
     position_in,
     refuse,
 )
-from conclave.programs.machine.tls import certificate_bundles
-from conclave.programs.machine.traits import choose_traits
-from conclave.programs.servers.parties import addresses_of, environment_of, files_of
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs.machine.tls import certificate_bundles
+from conclave.systems.programs.machine.traits import choose_traits
+from conclave.systems.programs.servers.parties import addresses_of, environment_of, files_of
+from conclave.systems.programs.servers.server import Connection
 
 _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""

@@ -6,11 +6,11 @@ from importlib import import_module
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, ClassVar, cast
 
-from conclave.actors.actor import Actor
 from conclave.language.party import Party
+from conclave.systems.actors.actor import Actor
 
 if TYPE_CHECKING:
-    from conclave.runs.subject import Subject
+    from conclave.semantics.requests.subject import Subject
 
 
 SHARED_PARTY = "shared_directory"
@@ -66,7 +66,7 @@ class Program(Actor):
     @staticmethod
     def __subject__() -> "type[Subject]":
         # The subject needs this class, and the whole virtual machine, which a model of rules should not wait for.
-        kind: type[Subject] = import_module("conclave.programs.subject").ProgramSubject
+        kind: type[Subject] = import_module("conclave.systems.programs.subject").ProgramSubject
         return kind
 
     def arguments(self) -> Iterable[object]:

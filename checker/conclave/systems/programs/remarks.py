@@ -7,12 +7,12 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import is_users
-from conclave.programs.model import ProgramSystem
-from conclave.programs.world import World
-from conclave.runs.verdict import Outcome, Run, Stop, withheld
+from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import is_users
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.world import World
 
 LOCK_NOTE = (
     "leader never names another node, as with a lock: recovery means that some node leads again, "

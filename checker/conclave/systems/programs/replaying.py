@@ -3,13 +3,13 @@
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
-from conclave.programs.live.behavior import LiveWorld
-from conclave.programs.live.binding import LiveSystem, live_behavior
-from conclave.programs.model import ProgramSystem
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs.live.behavior import LiveWorld
+from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.model import ProgramSystem
 
 T = TypeVar("T")
 

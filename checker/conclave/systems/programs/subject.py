@@ -10,55 +10,55 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
-from conclave.actors.actor import Actor
-from conclave.actors.binder import Binder
-from conclave.actors.binding import rebind
-from conclave.actors.checking import ActorCheck, reject_unsupported
-from conclave.actors.config import ActorConfig
-from conclave.actors.last_tick import withholding_partial_results
-from conclave.actors.local import HiddenState
-from conclave.actors.sandbox import Retuned, without_collector
-from conclave.actors.subject import ActorSubject
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.programs import leaderless
-from conclave.programs.behavior import ProgramBehavior
-from conclave.programs.binder import ProgramBinder
-from conclave.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
-from conclave.programs.config import ProgramConfig, limits_leaderless_time
-from conclave.programs.directory import private_path_notes
-from conclave.programs.horizon import search_far_enough
-from conclave.programs.idle_faults import reject_idle_faults, unnoticed_faults
-from conclave.programs.links import BOOKKEEPING
-from conclave.programs.live.behavior import OverBudget
-from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live, live_behavior
-from conclave.programs.live.simulation import warmed_up
-from conclave.programs.model import ProgramSystem
-from conclave.programs.network_scope import shared_port_notes
-from conclave.programs.remarks import corrections_since, describe_leaderless, with_remarks, withhold_if_in_doubt
-from conclave.programs.replaying import replay_tuned
-from conclave.programs.servers.parties import missing_servers
-from conclave.programs.swallowed import remedy_for
-from conclave.programs.timeline.entries import timeline_of, variables_of
-from conclave.programs.timeline.moments import moments_of
-from conclave.programs.timeline.observation import format_quietly
-from conclave.programs.timeline.steps import describe_step, stepwise_timeline
-from conclave.programs.timeline.why import TimeWording, explain_invariant
-from conclave.programs.world import World
-from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
-from conclave.runs.subject import Advice, EngineCall
+from conclave.semantics.requests.subject import Advice, EngineCall
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.binder import Binder
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.checking import ActorCheck, reject_unsupported
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.last_tick import withholding_partial_results
+from conclave.systems.actors.local import HiddenState
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.actors.subject import ActorSubject
+from conclave.systems.programs import leaderless
+from conclave.systems.programs.behavior import ProgramBehavior
+from conclave.systems.programs.binder import ProgramBinder
+from conclave.systems.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
+from conclave.systems.programs.config import ProgramConfig, limits_leaderless_time
+from conclave.systems.programs.directory import private_path_notes
+from conclave.systems.programs.horizon import search_far_enough
+from conclave.systems.programs.idle_faults import reject_idle_faults, unnoticed_faults
+from conclave.systems.programs.links import BOOKKEEPING
+from conclave.systems.programs.live.behavior import OverBudget
+from conclave.systems.programs.live.binding import LiveBinder, LiveSystem, can_run_live, live_behavior
+from conclave.systems.programs.live.simulation import warmed_up
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.network_scope import shared_port_notes
+from conclave.systems.programs.remarks import corrections_since, describe_leaderless, with_remarks, withhold_if_in_doubt
+from conclave.systems.programs.replaying import replay_tuned
+from conclave.systems.programs.servers.parties import missing_servers
+from conclave.systems.programs.swallowed import remedy_for
+from conclave.systems.programs.timeline.entries import timeline_of, variables_of
+from conclave.systems.programs.timeline.moments import moments_of
+from conclave.systems.programs.timeline.observation import format_quietly
+from conclave.systems.programs.timeline.steps import describe_step, stepwise_timeline
+from conclave.systems.programs.timeline.why import TimeWording, explain_invariant
+from conclave.systems.programs.world import World
 
 if TYPE_CHECKING:
     from conclave.language.model import Rule
     from conclave.language.properties import Property
     from conclave.language.steps import Step
-    from conclave.runs.request import Request
-    from conclave.runs.timeline import Timeline
-    from conclave.runs.trace import Trace
-    from conclave.runs.verdict import Run
+    from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.traces.timeline import Timeline
+    from conclave.semantics.traces.trace import Trace
 
 T = TypeVar("T")
 

@@ -5,11 +5,11 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from conclave.actors.frames import UnreadableState
 from conclave.base.errors import Position
-from conclave.programs.identity.fingerprint import Fingerprint
-from conclave.programs.machine.scheduler import is_users
-from conclave.programs.process import ProgramProcess
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.programs.identity.fingerprint import Fingerprint
+from conclave.systems.programs.machine.scheduler import is_users
+from conclave.systems.programs.process import ProgramProcess
 
 
 def unreadable_variable(process: ProgramProcess) -> tuple[str, Position | None] | None:

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from itertools import permutations
 from random import Random
 
-from conclave.actors.local import Behavior, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, InternedMessage
-from conclave.actors.walks import ActorWalk
 from conclave.language.party import party_argument
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
-from conclave.programs.program import Program, SharedDirectory
+from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome
+from conclave.systems.actors.process import ActorEvent, InternedMessage
+from conclave.systems.actors.walks import ActorWalk
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
+from conclave.systems.programs.program import Program, SharedDirectory
 
 _OF_LINKS = ("partitions", "broken_links", "cut_links")
 _PROBABILITY = 0.1

@@ -9,13 +9,13 @@ from copy import deepcopy
 from traceback import walk_stack
 from typing import Any, ClassVar, NoReturn
 
-from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, longest_of
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import Retuned, user_position
 from conclave.base.errors import Position
-from conclave.programs import departures
-from conclave.programs.compared import ComparedDurations
-from conclave.programs.swallowed import SwallowedErrors
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, longest_of
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import Retuned, user_position
+from conclave.systems.programs import departures
+from conclave.systems.programs.compared import ComparedDurations
+from conclave.systems.programs.swallowed import SwallowedErrors
 
 _HORIZON = range(12, 121)
 """Limits of the default ``last_tick``, as far as it follows from the waits."""

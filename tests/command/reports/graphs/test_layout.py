@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.graphs.layout import BoxSizes, GraphLayout, layered_layout, layout_graph
-from conclave.reports.graphs.small_graph import GraphEdge, GraphVertex, SmallGraph
+from conclave.command.reports.graphs.layout import BoxSizes, GraphLayout, layered_layout, layout_graph
+from conclave.command.reports.graphs.small_graph import GraphEdge, GraphVertex, SmallGraph
 
 
 def graph(count: int, pairs: list[tuple[int, int]]) -> SmallGraph:

@@ -14,9 +14,7 @@ import networkx
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.models.bully import Bully
-from conclave.models.chang_roberts import ChangRoberts
-from conclave.reports.graphs.small_graph import (
+from conclave.command.reports.graphs.small_graph import (
     GraphEdge,
     GraphVertex,
     SmallGraph,
@@ -26,11 +24,13 @@ from conclave.reports.graphs.small_graph import (
     to_dot,
     to_graphml,
 )
-from conclave.reports.graphs.svg import small_graph_svg
-from conclave.runs.interpreter import Interpreter
+from conclave.command.reports.graphs.svg import small_graph_svg
+from conclave.models.bully import Bully
+from conclave.models.chang_roberts import ChangRoberts
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hasty, Hostile, depths
 from tests.random_cases import some
-from tests.reports.browser import Browser
-from tests.reports.examples import Hasty, Hostile, depths
 
 
 @cache

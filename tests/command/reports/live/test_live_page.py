@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
+from conclave.command.reports.live.server import LiveServer
+from conclave.command.reports.live.session import ExplorerSession
 from conclave.language.properties import Property, Scope
-from conclave.reports.live.server import LiveServer
-from conclave.reports.live.session import ExplorerSession
 from conclave.specs.election import uniqueness
-from tests.reports.browser import Browser
-from tests.reports.examples import Hasty, made_run, two_leaders
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hasty, made_run, two_leaders
 
 
 @pytest.fixture

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.reports.graphs.small_graph import reachable_graph
-from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
-from tests.reports.examples import Hasty, depths
+from conclave.command.reports.graphs.small_graph import reachable_graph
+from conclave.command.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
+from tests.command.reports.examples import Hasty, depths
 
 
 @pytest.mark.parametrize("group", ["1 leads", "0 and 1 lead"])

@@ -12,12 +12,12 @@ from typing import Any
 
 import pytest
 
+from conclave.command.reports.live.server import LiveServer
+from conclave.command.reports.live.session import ExplorerSession
 from conclave.language.properties import Property, Scope
-from conclave.reports.live.server import LiveServer
-from conclave.reports.live.session import ExplorerSession
-from conclave.runs.property_selection import state_properties
+from conclave.semantics.requests.property_selection import state_properties
 from conclave.specs.election import uniqueness
-from tests.reports.examples import Hasty, Served, made_run, two_leaders
+from tests.command.reports.examples import Hasty, Served, made_run, two_leaders
 
 
 @pytest.fixture

@@ -6,10 +6,10 @@ import pytest
 
 from conclave import UNLIMITED
 from conclave.base.errors import UsageError
+from conclave.command.reports.live.simulator import StepSimulator
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.reports.live.simulator import StepSimulator
-from conclave.runs.interpreter import Interpreter
-from tests.reports.examples import Hasty, two_leaders
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.command.reports.examples import Hasty, two_leaders
 
 
 def test_enabled_steps() -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from conclave.reports.outputs.annotations import annotation_lines
-from tests.reports import examples
-from tests.reports.suites import as_expected, differing, erring, mistaken
+from conclave.command.reports.outputs.annotations import annotation_lines
+from tests.command.reports import examples
+from tests.command.reports.suites import as_expected, differing, erring, mistaken
 
 
 def line_of(text: str) -> int:
@@ -22,10 +22,12 @@ def test_a_violation_points_at_the_rule_of_its_last_step() -> None:
     first, second = annotation_lines([differing()])
     rule = line_of("def win(") - 1  # where its decorator stands
     assert first == (
-        f"::error file=tests/reports/examples.py,line={rule},title=hasty%2C one | crash%3A uniqueness::"
+        f"::error file=tests/command/reports/examples.py,line={rule},title=hasty%2C one | crash%3A uniqueness::"
         "uniqueness: expected holds, found violated. Nodes 0 and 1 both lead after 4 steps. (hasty n=3)"
     )
-    assert second.startswith(f"::error file=tests/reports/examples.py,line={line_of('class Hasty')},title=hasty")
+    assert second.startswith(
+        f"::error file=tests/command/reports/examples.py,line={line_of('class Hasty')},title=hasty"
+    )
 
 
 def test_model_error_points_at_its_line() -> None:

@@ -11,6 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED
+from conclave.command.reports.outputs.itf import itf_value, trace_itf
 from conclave.language.data.data_types import ClassType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import (
@@ -26,8 +27,7 @@ from conclave.language.data.types import (
     SetType,
     Type,
 )
-from conclave.reports.outputs.itf import itf_value, trace_itf
-from tests.reports.examples import Hasty, run, two_leaders
+from tests.command.reports.examples import Hasty, run, two_leaders
 
 
 class Color(Enum):

@@ -6,8 +6,8 @@ from xml.etree import ElementTree
 
 from junitparser import JUnitXml
 
-from conclave.reports.outputs.junit import junit_xml
-from tests.reports.suites import as_expected, differing, erring, mistaken
+from conclave.command.reports.outputs.junit import junit_xml
+from tests.command.reports.suites import as_expected, differing, erring, mistaken
 
 
 def test_expected_refutations_pass_and_differences_fail() -> None:
@@ -31,7 +31,7 @@ def test_failure_includes_the_trace() -> None:
     assert failure.get("message") == "uniqueness: expected holds, found violated"
     assert failure.text is not None
     assert "4  win(i=1)" in failure.text
-    assert "tests/reports/examples.py:" in failure.text
+    assert "tests/command/reports/examples.py:" in failure.text
 
 
 def test_junitparser_counts_the_same() -> None:

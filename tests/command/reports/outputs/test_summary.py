@@ -9,8 +9,8 @@ from xml.etree import ElementTree
 import cmarkgfm
 import pytest
 
-from conclave.reports.outputs.summary import summary_markdown
-from tests.reports.suites import as_expected, differing, erring, mistaken
+from conclave.command.reports.outputs.summary import summary_markdown
+from tests.command.reports.suites import as_expected, differing, erring, mistaken
 
 
 def test_all_as_expected() -> None:
@@ -24,7 +24,7 @@ def test_differences_come_first_with_their_runs() -> None:
     text = summary_markdown([as_expected(), differing(), mistaken(), erring()])
     assert text.startswith("## ❌ 4 configurations, 8 verdicts: 3 differ from what is expected")
     assert text.index("**uniqueness: expected holds, found violated**") < text.index("| configuration |")
-    assert "`tests/reports/examples.py:" in text
+    assert "`tests/command/reports/examples.py:" in text
     assert "4  win(i=1)" in text
     assert "- states: expected 150, found 151" in text
     assert "**≠ ✗ violated in 4**" in text
@@ -53,7 +53,7 @@ def test_github_reads_a_table_for_each_model(name: str) -> None:
 
 
 def test_a_long_run_is_cut() -> None:
-    from tests.reports.examples import busy_run, made_run
+    from tests.command.reports.examples import busy_run, made_run
 
     row = differing()
     long = type(row)("m", "c", "", {}, made_run(busy_run(5, 7, 200)), row.differences)

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.sequence.frame import route_around
-from conclave.reports.sequence.labels import Point, Rect
+from conclave.command.reports.sequence.frame import route_around
+from conclave.command.reports.sequence.labels import Point, Rect
 
 pytestmark = pytest.mark.quick
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.reports.sequence.labels import LINE_HEIGHT, Label, OccupancyMap, Point, Rect
+from conclave.command.reports.sequence.labels import LINE_HEIGHT, Label, OccupancyMap, Point, Rect
 
 
 def test_labels_collide_where_they_overlap() -> None:

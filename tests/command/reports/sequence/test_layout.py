@@ -6,12 +6,12 @@ from itertools import combinations
 
 import pytest
 
-from conclave.reports.flow import message_flow
-from conclave.reports.sequence.frame import ROW_HEIGHT, SequenceLayout, arrow_tooltip
-from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH, layout_sequence
-from conclave.runs.arrows import MessageOutcome
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.sequence.frame import ROW_HEIGHT, SequenceLayout, arrow_tooltip
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH, layout_sequence
+from conclave.semantics.traces.arrows import MessageOutcome
+from tests.command.reports.examples import Hasty, Hostile, busy_run, run
 from tests.random_cases import some
-from tests.reports.examples import Hasty, Hostile, busy_run, run
 
 
 def crowded(n: int, seed: int, room: float = DESKTOP_WIDTH) -> SequenceLayout:

@@ -7,10 +7,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED, Clocks, Network, receive, rule
-from conclave.reports.flow import message_flow
-from conclave.reports.sequence.svg import draw_sequence, sequence_svg
-from tests.reports.examples import Hasty, busy_run, random_run, run, two_leaders
-from tests.reports.measure import drawn, troubles
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.sequence.svg import draw_sequence, sequence_svg
+from tests.command.reports.examples import Hasty, busy_run, random_run, run, two_leaders
+from tests.command.reports.measure import drawn, troubles
 
 
 class Ticking(Clocks):

@@ -23,12 +23,12 @@ from conclave import (
     rule,
     when,
 )  # fmt: skip
-from conclave.reports.flow import message_flow
-from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.sequence.text import diagram_text
-from conclave.reports.text import trace_text
-from conclave.runs.trace_text import format_content
-from tests.reports.examples import Hasty, Served, busy_run, run, two_leaders
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.command.reports.text import trace_text
+from conclave.semantics.traces.trace_text import format_content
+from tests.command.reports.examples import Hasty, Served, busy_run, run, two_leaders
 
 
 def test_the_whole_diagram_of_a_run() -> None:

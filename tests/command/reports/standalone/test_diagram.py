@@ -9,11 +9,11 @@ from urllib.parse import quote
 import pytest
 
 from conclave import UNLIMITED, Model
+from conclave.command.reports.standalone.standalone_page import standalone_page
 from conclave.models.lease import Lease
-from conclave.reports.standalone.standalone_page import standalone_page
-from conclave.runs.verdict import Run
-from tests.reports.browser import Browser
-from tests.reports.examples import Hasty, busy_run
+from conclave.semantics.results.verdict import Run
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hasty, busy_run
 
 
 def opened_at(browser: Browser, path: Path, model: Model, *steps: str) -> None:

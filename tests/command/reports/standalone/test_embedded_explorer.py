@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from conclave.reports.run_page import run_report, suite_report
-from conclave.reports.standalone import standalone_page
-from tests.reports.browser import Browser
-from tests.reports.examples import made_run, two_leaders
-from tests.reports.suites import as_expected, differing, erring, mistaken
+from conclave.command.reports.run_page import run_report, suite_report
+from conclave.command.reports.standalone import standalone_page
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import made_run, two_leaders
+from tests.command.reports.suites import as_expected, differing, erring, mistaken
 
 
 def test_a_counterexample_can_be_left_at_any_step(chromium: Browser, tmp_path: Path) -> None:

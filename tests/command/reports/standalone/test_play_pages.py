@@ -15,12 +15,12 @@ import pytest
 from conclave import explore
 from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import parse_parameters
+from tests.command.reports.browser import browser
 from tests.random_cases import some
-from tests.reports.browser import browser
 
-DOCS = Path(__file__).parents[3] / "docs"
+DOCS = Path(__file__).parents[4] / "docs"
 
-AGAIN = "write the pages again: python -m tests.reports.standalone.test_play_pages"
+AGAIN = "write the pages again: python -m tests.command.reports.standalone.test_play_pages"
 
 ELECTIONS = {
     "bully": "bully n=3 crashes=1 restarts=1",

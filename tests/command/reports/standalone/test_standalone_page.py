@@ -32,12 +32,12 @@ from conclave import (
     within,
 )
 from conclave.base.errors import UsageError
+from conclave.command.reports.standalone import standalone_page
 from conclave.models.bully import Bully
-from conclave.reports.standalone import standalone_page
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.command.reports.browser import Browser
+from tests.command.reports.examples import Hasty
 from tests.language.test_data_types import Asking
-from tests.reports.browser import Browser
-from tests.reports.examples import Hasty
 
 
 def asked(browser: Browser, question: str, data: dict[str, Any]) -> dict[str, Any]:

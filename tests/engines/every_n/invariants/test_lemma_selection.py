@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.every_n.invariants import lemma_selection
-from conclave.every_n.invariants.goals import translate_goal, translate_lemmas
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.invariants import lemma_selection
+from conclave.engines.every_n.invariants.goals import translate_goal, translate_lemmas
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.transitions import translate_rules
 from conclave.models.ring import Ring
 from conclave.specs.election import uniqueness
-from tests.every_n.test_diagnosis import explained
+from tests.engines.every_n.test_diagnosis import explained
 
 
 @pytest.mark.full

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import z3
 
-from conclave.every_n.invariants.patterns import expand_small_quantifiers, split_equalities
-from conclave.every_n.translation.formulas import has_quantifier
-from conclave.every_n.translation.majorities import for_majority
-from conclave.every_n.translation.signature import N, ScalarKind, Term
+from conclave.engines.every_n.invariants.patterns import expand_small_quantifiers, split_equalities
+from conclave.engines.every_n.translation.formulas import has_quantifier
+from conclave.engines.every_n.translation.majorities import for_majority
+from conclave.engines.every_n.translation.signature import N, ScalarKind, Term
 
 DIGIT = ScalarKind("digit", z3.IntSort(), z3.IntVal(1), z3.IntVal(4))
 NODE = ScalarKind("node", z3.IntSort(), z3.IntVal(0), N)

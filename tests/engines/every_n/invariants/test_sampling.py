@@ -8,17 +8,17 @@ from hypothesis import HealthCheck, given, settings
 from conclave import Anything, Bool, Map, Range, rule, when
 from conclave.base.deadline import GaveUp, deadline_scope
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants import samples
-from conclave.every_n.invariants.samples import StateSample
+from conclave.engines.every_n.invariants import samples
+from conclave.engines.every_n.invariants.samples import StateSample
+from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.smt.limits import Limits
-from conclave.transitions.batch import BatchEvaluator
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.batch import BatchEvaluator
+from tests.engines.smt.breadth_first import explore
+from tests.engines.smt.sample_models import SAMPLES, Elapsing, Standing, Token
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
-from tests.smt.breadth_first import explore
-from tests.smt.sample_models import SAMPLES, Elapsing, Standing, Token
 
 
 class Motionless(Model):

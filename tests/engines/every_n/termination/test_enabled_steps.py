@@ -6,11 +6,11 @@ from random import Random
 
 import pytest
 
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.termination.prover import NotProved
-from conclave.runs.interpreter import Interpreter
-from tests.every_n.termination.test_termination import proof_of
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.termination.prover import NotProved
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.engines.every_n.termination.test_termination import proof_of
 from tests.random_cases import large
 from tests.random_models import RandomModel
 
@@ -83,7 +83,9 @@ def cases(seed):
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 def test_runs_are_proved_to_end_well_exactly_if_they_do(seed, monkeypatch):
-    monkeypatch.setattr("conclave.every_n.termination.prover.explain_end", lambda *_: "")  # for the message alone
+    monkeypatch.setattr(
+        "conclave.engines.every_n.termination.prover.explain_end", lambda *_: ""
+    )  # for the message alone
     outcomes = set()
     for declared, condition in cases(seed):
         model = model_class(declared, condition, 3)

@@ -14,19 +14,19 @@ from conclave import Counter, Election, Map, lemma, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
-from conclave.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
-from conclave.every_n.invariants import lemma_selection
-from conclave.every_n.invariants.node_induction import least_violation
-from conclave.every_n.termination.prover import NotProved
-from conclave.every_n.translation.signature import N
-from conclave.every_n.validation import sampled as validation
+from conclave.engines.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
+from conclave.engines.every_n.invariants import lemma_selection
+from conclave.engines.every_n.invariants.node_induction import least_violation
+from conclave.engines.every_n.termination.prover import NotProved
+from conclave.engines.every_n.translation.signature import N
+from conclave.engines.every_n.validation import sampled as validation
+from conclave.engines.smt.limits import Limits
 from conclave.language.formulas.negation_normal_form import NNF_FALSE
 from conclave.models.bully import Bully
 from conclave.models.lamport import Lamport
-from conclave.smt.limits import Limits
-from tests.every_n import endless_models as endless
-from tests.every_n.termination.test_termination import endings_of, proof_of
-from tests.every_n.test_forged_certificates import GOAL, RULES
+from tests.engines.every_n import endless_models as endless
+from tests.engines.every_n.termination.test_termination import endings_of, proof_of
+from tests.engines.every_n.test_forged_certificates import GOAL, RULES
 from tests.random_cases import large
 
 DONE = "done in the end"

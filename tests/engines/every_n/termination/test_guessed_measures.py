@@ -9,17 +9,17 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from conclave.checking.engines.every_n.timeouts import without_timing
+from conclave.checking.adapters.every_n.timeouts import without_timing
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
-from conclave.every_n.termination.guessing import search
-from conclave.every_n.termination.prover import NotProved
-from conclave.every_n.validation import sampled
+from conclave.engines.every_n.termination.guessing import search
+from conclave.engines.every_n.termination.prover import NotProved
+from conclave.engines.every_n.validation import sampled
 from conclave.language.model import Model
 from conclave.models.plain.bully import PlainBully
 from conclave.models.plain.chang_roberts import PlainChangRoberts
-from conclave.runs.verdict import Outcome
-from tests.every_n.termination.test_termination import endings_of, proof_of
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.every_n.termination.test_termination import endings_of, proof_of
 from tests.random_cases import large, middle
 from tests.random_models import RandomModel
 

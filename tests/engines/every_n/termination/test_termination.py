@@ -8,17 +8,17 @@ import pytest
 
 from conclave import ANY, Election, Map, check, eventually, eventually_always, lemma, measure, rule, temporal
 from conclave.base.errors import ModelMistake
-from conclave.every_n.termination.conditions import TerminationConditions
-from conclave.every_n.termination.prover import NotProved, TerminationProof, TerminationProver
-from conclave.every_n.termination.ranking_decrease import check_ranking
-from conclave.every_n.validation import sampled as validation
-from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.termination.conditions import TerminationConditions
+from conclave.engines.every_n.termination.prover import NotProved, TerminationProof, TerminationProver
+from conclave.engines.every_n.termination.ranking_decrease import check_ranking
+from conclave.engines.every_n.validation import sampled as validation
+from conclave.engines.every_n.validation.errors import TranslationMismatch
 from conclave.language.formulas.formula import Formula, atom
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.property_selection import select_properties
-from tests.every_n import endless_models as endless
+from conclave.semantics.requests.property_selection import select_properties
+from tests.engines.every_n import endless_models as endless
 from tests.random_cases import is_full, large, some
 
 

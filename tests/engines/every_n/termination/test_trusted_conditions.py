@@ -5,13 +5,13 @@ import json
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.termination.prover import NotProved
-from conclave.every_n.termination.stored_measures import read_measures
-from conclave.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.termination.prover import NotProved
+from conclave.engines.every_n.termination.stored_measures import read_measures
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.smt.smtlib import NotSmtLib
 from conclave.language.model import Model
-from conclave.smt.smtlib import NotSmtLib
-from tests.every_n.termination.test_guessed_measures import model_class
-from tests.every_n.termination.test_termination import proof_of
+from tests.engines.every_n.termination.test_guessed_measures import model_class
+from tests.engines.every_n.termination.test_termination import proof_of
 
 pytestmark = pytest.mark.soundness
 

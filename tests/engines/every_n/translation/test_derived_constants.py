@@ -6,10 +6,10 @@ from itertools import product
 import z3
 
 from conclave import Anything
-from conclave.every_n.translation.declarations import vocabulary_of
-from conclave.every_n.translation.kinds import declared_value
-from conclave.every_n.translation.signature import N
-from conclave.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.declarations import vocabulary_of
+from conclave.engines.every_n.translation.kinds import declared_value
+from conclave.engines.every_n.translation.signature import N
+from conclave.engines.every_n.translation.translator import RuleTranslator
 from conclave.models.chang_roberts import ChangRoberts
 
 

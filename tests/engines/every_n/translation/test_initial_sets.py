@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import z3
 
-from conclave.every_n.translation.detailed import translate_in_detail
-from conclave.every_n.translation.signature import N
-from conclave.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.translation.detailed import translate_in_detail
+from conclave.engines.every_n.translation.signature import N
+from conclave.engines.every_n.translation.transitions import translate_rules
 
 MODEL = """
 from conclave import Crashes, Map, Set, rule

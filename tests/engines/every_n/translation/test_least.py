@@ -8,15 +8,15 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import least, reductions, rings
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation import sampled
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.validator import Validator
+from conclave.engines.every_n.translation import least, reductions, rings
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation import sampled
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.validator import Validator
 from conclave.language.model import Model
-from conclave.runs.interpreter import Interpreter
-from tests.every_n.against_interpreter import Instance, compare
-from tests.every_n.validation.test_refinement import mistaken
+from conclave.semantics.interpreter.interpreter import Interpreter
+from tests.engines.every_n.against_interpreter import Instance, compare
+from tests.engines.every_n.validation.test_refinement import mistaken
 from tests.random_models import RandomModel
 
 SOURCE = """\

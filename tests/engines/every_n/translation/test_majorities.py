@@ -7,9 +7,9 @@ from itertools import product
 import pytest
 import z3
 
-from conclave.every_n.translation.formulas import open_quantifier
-from conclave.every_n.translation.majorities import axioms, finite_majorities, finite_majority_facts
-from conclave.every_n.translation.signature import N
+from conclave.engines.every_n.translation.formulas import open_quantifier
+from conclave.engines.every_n.translation.majorities import axioms, finite_majorities, finite_majority_facts
+from conclave.engines.every_n.translation.signature import N
 
 pytestmark = pytest.mark.quick
 

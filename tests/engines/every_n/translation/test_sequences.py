@@ -6,13 +6,13 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import loops, records, sequences
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation import sampled
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.validator import Validator
+from conclave.engines.every_n.translation import loops, records, sequences
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation import sampled
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.validator import Validator
 from conclave.language.model import Model
-from tests.every_n.validation.test_refinement import mistaken
+from tests.engines.every_n.validation.test_refinement import mistaken
 from tests.random_models import RandomModel
 
 SOURCE = """\

@@ -6,10 +6,10 @@ from random import Random
 
 import pytest
 
-from conclave.every_n.translation.detailed import translate_in_detail
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation.compiled_instance import InstanceSize
-from conclave.every_n.validation.sampled import SampledValidation
+from conclave.engines.every_n.translation.detailed import translate_in_detail
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize
+from conclave.engines.every_n.validation.sampled import SampledValidation
 from tests.random_cases import cases
 
 MODEL = """

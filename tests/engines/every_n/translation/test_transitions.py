@@ -11,26 +11,26 @@ import pytest
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.declarations import variable_of
-from conclave.every_n.translation.transitions import (
+from conclave.engines.every_n.translation.declarations import variable_of
+from conclave.engines.every_n.translation.transitions import (
     GuardedTransition,
     initial_transition,
     translate_rule,
     translate_rules,
 )
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.raft import Raft
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.interpreter import Interpreter
-from tests.every_n.against_interpreter import Instance, compare
-from tests.every_n.made_sets import MadeSets
-from tests.every_n.small_models import MaybeNone, SaidTwice, Stuffed
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.absolute_counters import absolute_model
+from tests.engines.every_n.against_interpreter import Instance, compare
+from tests.engines.every_n.made_sets import MadeSets
+from tests.engines.every_n.small_models import MaybeNone, SaidTwice, Stuffed
 from tests.random_cases import cases, large, some
 from tests.random_models import model_of
 

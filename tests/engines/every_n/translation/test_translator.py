@@ -10,16 +10,16 @@ import pytest
 from conclave import Bool, Map, Model, Param, Range, Record, Set, Var, ever, invariant, lemma, rule, when
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation.calls import BUILTINS
-from conclave.every_n.translation.reductions import REDUCTIONS
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.translation.translator import NODES
-from conclave.frontend import core, library
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.every_n import late_claims
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation.calls import BUILTINS
+from conclave.engines.every_n.translation.reductions import REDUCTIONS
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.translation.translator import NODES
+from conclave.semantics.frontend import core, library
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.every_n import late_claims
 from tests.random_models import RandomModel
 
 

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from conclave.every_n.invariants.goals import translate_predicate
-from conclave.every_n.translation import (
+from conclave.engines.every_n.invariants.goals import translate_predicate
+from conclave.engines.every_n.translation import (
     calls,
     cardinality,
     declarations,
@@ -30,21 +30,21 @@ from conclave.every_n.translation import (
     vocabulary,
     writes,
 )
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation import sampled
-from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize
-from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
-from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import RefinementChecker
-from conclave.every_n.validation.sampled import SampledValidation
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation import sampled
+from conclave.engines.every_n.validation.compiled_instance import CompiledInstance, InstanceSize
+from conclave.engines.every_n.validation.errors import Inconclusive, TranslationMismatch
+from conclave.engines.every_n.validation.formula_graph import FormulaGraph
+from conclave.engines.every_n.validation.refinement import RefinementChecker
+from conclave.engines.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
-from conclave.runs.absolute_counters import absolute_model
-from tests.every_n.clerks import Clerks
-from tests.every_n.corners import Corners
-from tests.every_n.made_sets import MadeSets
-from tests.every_n.small_models import Guests
-from tests.every_n.waiting_lines import WaitingLines
-from tests.every_n.walks import Walks
+from conclave.semantics.traces.absolute_counters import absolute_model
+from tests.engines.every_n.clerks import Clerks
+from tests.engines.every_n.corners import Corners
+from tests.engines.every_n.made_sets import MadeSets
+from tests.engines.every_n.small_models import Guests
+from tests.engines.every_n.waiting_lines import WaitingLines
+from tests.engines.every_n.walks import Walks
 from tests.random_cases import some
 
 MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {

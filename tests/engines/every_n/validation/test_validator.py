@@ -8,18 +8,18 @@ import z3
 from conclave import Anything, Bool, Counter, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
-from conclave.every_n.prover import InvariantProver
-from conclave.every_n.translation import frames
-from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation import refinement, sampled
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.refinement import EndConditions
-from conclave.every_n.validation.validator import Validator
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from tests.every_n import late_claims
-from tests.every_n.small_models import Promoted
-from tests.every_n.validation.test_refinement import mistaken
+from conclave.engines.every_n.prover import InvariantProver
+from conclave.engines.every_n.translation import frames
+from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation import refinement, sampled
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.refinement import EndConditions
+from conclave.engines.every_n.validation.validator import Validator
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.every_n import late_claims
+from tests.engines.every_n.small_models import Promoted
+from tests.engines.every_n.validation.test_refinement import mistaken
 from tests.random_models import RandomModel
 
 

@@ -9,14 +9,14 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.lasso import Path
 from conclave.language.formulas.formula import always, always_eventually, atom, step
 from conclave.language.rules import Fairness
-from conclave.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.lasso import Path
-from tests.liveness import oracle
-from tests.liveness.generate import fairness_of, graph_of, random_case
+from tests.engines.liveness import oracle
+from tests.engines.liveness.generate import fairness_of, graph_of, random_case
 from tests.random_cases import cases
 
 EXAMPLES = cases(1500)

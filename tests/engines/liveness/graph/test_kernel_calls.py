@@ -11,9 +11,9 @@ import threading
 import numpy as np
 import pytest
 
-from conclave.liveness.graph import kernel_calls
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_paths import mark_predecessors
+from conclave.engines.liveness.graph import kernel_calls
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_paths import mark_predecessors
 
 OFFSETS, TARGETS = np.array([0, 1, 1]), np.array([1], np.uint32)
 

@@ -5,19 +5,19 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
-from conclave.compiler.compile import compile_model
+from conclave.engines.liveness.graph import labels as module
+from conclave.engines.liveness.graph.labels import Labels, queues_with_unstable_head
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
-from conclave.liveness.graph import labels as module
-from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
-from conclave.liveness.run_graph import RunGraph
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from tests.compiler.test_compile import Draws
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
 from tests.examples.runs import Alternate, Overtaking, Refresh, Resend, Ties
+from tests.semantics.compiler.test_compile import Draws
 
 MEMORY = 64 << 20
 

@@ -8,6 +8,10 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness import decide
+from conclave.engines.liveness.graph.csr import STUTTER, Graph
+from conclave.engines.liveness.graph.lasso import Lasso, fold_lasso
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, check_run, evaluate
 from conclave.language.formulas.formula import (
     EF,
     always,
@@ -21,12 +25,8 @@ from conclave.language.formulas.formula import (
     weak_until,
 )
 from conclave.language.rules import Fairness
-from conclave.liveness import decide
-from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.lasso import Lasso, fold_lasso
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, check_run, evaluate
-from tests.liveness import oracle
-from tests.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
+from tests.engines.liveness import oracle
+from tests.engines.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
 from tests.random_cases import cases
 
 pytestmark = pytest.mark.quick

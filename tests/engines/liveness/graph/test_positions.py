@@ -7,11 +7,11 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.graph import valuation as valuations
+from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
 from conclave.language.formulas.formula import Formula, always, eventually, implies, until
-from conclave.liveness.graph import valuation as valuations
-from conclave.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
-from tests.liveness.generate import arrays, graph_of, random_case, random_state_formula
-from tests.liveness.oracle import Case, core
+from tests.engines.liveness.generate import arrays, graph_of, random_case, random_state_formula
+from tests.engines.liveness.oracle import Case, core
 from tests.random_cases import cases
 
 

@@ -9,12 +9,12 @@ import pytest
 
 from conclave import Optional, Range, Var, rule
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.language.formulas.formula import StepAtom, step
 from conclave.language.model import Model
 from conclave.language.network import ANY
-from conclave.liveness.graph.step_names import parse_step_names
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.examples.runs import Overtaking, Resend, Ties
 
 

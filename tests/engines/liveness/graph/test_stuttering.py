@@ -7,6 +7,12 @@ from random import Random
 import numpy as np
 import pytest
 
+from conclave.engines.liveness.ctl import CtlChecker
+from conclave.engines.liveness.decide import check
+from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.stuttering import with_stuttering, without_stuttering
+from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.language.formulas.formula import (
     AF,
     EF,
@@ -20,13 +26,7 @@ from conclave.language.formulas.formula import (
     step,
 )
 from conclave.language.rules import Fairness
-from conclave.liveness.ctl import CtlChecker
-from conclave.liveness.decide import check
-from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.stuttering import with_stuttering, without_stuttering
-from conclave.liveness.graph.valuation import Valuation
-from tests.liveness.generate import arrays, branching_formula, fairness_of, graph_of, random_case
+from tests.engines.liveness.generate import arrays, branching_formula, fairness_of, graph_of, random_case
 from tests.random_cases import cases
 
 # 0 -fault-> 1, 1 -owed-> 2, 2 is terminal

@@ -9,11 +9,11 @@ from random import Random
 
 import pytest
 
+from conclave.engines.liveness.decide import check
+from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.language.formulas import formula as f
-from conclave.liveness.decide import check
-from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
-from tests.liveness import oracle
-from tests.liveness.generate import (
+from tests.engines.liveness import oracle
+from tests.engines.liveness.generate import (
     arrays,
     branching_formula,
     common_formula,

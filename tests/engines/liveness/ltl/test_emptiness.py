@@ -8,10 +8,10 @@ import networkx
 import numpy as np
 import pytest
 
-from conclave.liveness.graph.csr import Graph, Int32Array
-from conclave.liveness.ltl import emptiness
-from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs, trim_acyclic
-from tests.liveness.generate import fairness_of, graph_of, random_case
+from conclave.engines.liveness.graph.csr import Graph, Int32Array
+from conclave.engines.liveness.ltl import emptiness
+from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs, trim_acyclic
+from tests.engines.liveness.generate import fairness_of, graph_of, random_case
 from tests.random_cases import cases
 
 pytestmark = pytest.mark.quick

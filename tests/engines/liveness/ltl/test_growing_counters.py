@@ -19,8 +19,8 @@ from conclave import (
     when,
 )
 from conclave.checking.run_engine import run_engine
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 
 
 class InOrder(Model):

@@ -7,15 +7,15 @@ from random import Random
 import numpy as np
 import pytest
 
+from conclave.engines.liveness.graph.csr import NO_STEP
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl import emptiness
+from conclave.engines.liveness.ltl.buchi import BuchiAutomaton, BuchiTransition, to_buchi
+from conclave.engines.liveness.ltl.emptiness import build_product
+from conclave.engines.liveness.ltl.kernels_product import BYTES_PER_EDGE, BYTES_PER_VERTEX
 from conclave.language.formulas.formula import Atom
-from conclave.liveness.graph.csr import NO_STEP
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl import emptiness
-from conclave.liveness.ltl.buchi import BuchiAutomaton, BuchiTransition, to_buchi
-from conclave.liveness.ltl.emptiness import build_product
-from conclave.liveness.ltl.kernels_product import BYTES_PER_EDGE, BYTES_PER_VERTEX
-from tests.liveness import oracle
-from tests.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
+from tests.engines.liveness import oracle
+from tests.engines.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
 from tests.random_cases import cases
 
 EXAMPLES = cases(300)

@@ -23,11 +23,11 @@ from conclave import (
     temporal,
     when,
 )
-from conclave.liveness import decide
-from conclave.liveness.ltl import streett
+from conclave.engines.liveness import decide
+from conclave.engines.liveness.ltl import streett
 from conclave.models.raft import Raft
-from tests.liveness import test_against_oracle
-from tests.liveness.generate import common_formula, random_state_formula
+from tests.engines.liveness import test_against_oracle
+from tests.engines.liveness.generate import common_formula, random_state_formula
 from tests.random_cases import cases
 
 

@@ -22,13 +22,13 @@ from conclave import (
     when,
 )
 from conclave.checking.run_engine import run_engine
+from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.models.randomized import Randomized
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
-from conclave.search.symmetry import symmetry_reduction
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+from tests.engines.search.symmetry.alike_models import alike_model
+from tests.engines.search.symmetry.raft_election import RaftElection
 from tests.random_cases import cases, large
-from tests.search.symmetry.alike_models import alike_model
-from tests.search.symmetry.raft_election import RaftElection
 
 MEMORY = 24 << 20
 MOST = 10_000

@@ -7,16 +7,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from conclave.engines.search.cluster.cluster_search import WorkerLost
+from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
+from conclave.engines.search.cluster.partition import Partition, PartitionReport
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.disk.files import Words
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint
 from conclave.language.properties import Property
-from conclave.native.compiled import NativeSystem
-from conclave.runs.request import Request
-from conclave.search.cluster.cluster_search import WorkerLost
-from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
-from conclave.search.cluster.partition import Partition, PartitionReport
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.disk.files import Words
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.requests.request import Request
 
 MEMORY = 1 << 29
 

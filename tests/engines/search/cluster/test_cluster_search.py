@@ -13,18 +13,18 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.search.cluster import partition as module_of_parts
-from conclave.search.cluster.cluster_search import ClusterSearch
-from conclave.search.cluster.fault_tolerant_search import MAX_ATTEMPTS, FaultTolerantSearch
-from conclave.search.cluster.partition import Partition
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.resumable import ResumableSearch
-from conclave.search.search import SearchStatus
+from conclave.engines.search.cluster import partition as module_of_parts
+from conclave.engines.search.cluster.cluster_search import ClusterSearch
+from conclave.engines.search.cluster.fault_tolerant_search import MAX_ATTEMPTS, FaultTolerantSearch
+from conclave.engines.search.cluster.partition import Partition
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.resumable import ResumableSearch
+from conclave.engines.search.search import SearchStatus
+from tests.engines.search.cluster.local_workers import MEMORY, LocalWorkers
+from tests.engines.search.memory.machines import chang_roberts, table_machine
+from tests.engines.search.memory.naive import Naive, tables
 from tests.random_cases import cases, large
-from tests.search.cluster.local_workers import MEMORY, LocalWorkers
-from tests.search.memory.machines import chang_roberts, table_machine
-from tests.search.memory.naive import Naive, tables
 
 FIGURES = (29410, 93880, 15)
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import numpy as np
 
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.disk.kernels_disk import DiskControl
-from conclave.search.disk.sorted_files import Candidates
+from conclave.engines.search.disk.kernels_disk import DiskControl
+from conclave.engines.search.disk.sorted_files import Candidates
+from conclave.semantics.native.kernels.load_kernels import load_kernels
 
 BATCH = 64
 PLENTY = 1 << 20

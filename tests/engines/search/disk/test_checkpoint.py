@@ -9,8 +9,8 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.search.disk.checkpoint import Checkpoint, Identity
-from conclave.search.disk.files import RowFile, load_verified
+from conclave.engines.search.disk.checkpoint import Checkpoint, Identity
+from conclave.engines.search.disk.files import RowFile, load_verified
 
 IDENTITY: Identity = {"title": "bully n=3", "properties": "uniqueness", "problem": "a"}
 
@@ -97,7 +97,7 @@ def test_a_checkpoint_of_something_else_is_refused(key: str, words: str, tmp_pat
 
 
 def test_a_checkpoint_of_a_later_format_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.search.disk.checkpoint.FORMAT", 99)
+    monkeypatch.setattr("conclave.engines.search.disk.checkpoint.FORMAT", 99)
     written(tmp_path)
     with pytest.raises(UsageError, match="of another version of Conclave"):
         Checkpoint(tmp_path, IDENTITY)

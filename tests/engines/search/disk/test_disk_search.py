@@ -13,14 +13,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.search.disk import disk_search as module
-from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import FileStore
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
+from conclave.engines.search.disk import disk_search as module
+from conclave.engines.search.disk.disk_search import DiskSearch
+from conclave.engines.search.disk.files import FileStore
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
+from tests.engines.search.memory.machines import Machine, chang_roberts, table_machine
+from tests.engines.search.memory.naive import Naive, tables
 from tests.random_cases import cases
-from tests.search.memory.machines import Machine, chang_roberts, table_machine
-from tests.search.memory.naive import Naive, tables
 
 TINY = 1
 """Bytes: so few that a table holds two batches, and is written again and again."""

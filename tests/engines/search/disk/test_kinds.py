@@ -16,20 +16,20 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.structs import GROUP_BITS
-from conclave.search.disk import disk_search as module
-from conclave.search.disk import files as module_of_files
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import FileStore
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, LabelKinds, group_footprints
-from conclave.search.resumable import ResumableSearch
-from conclave.search.search import SearchStatus
+from conclave.engines.search.disk import disk_search as module
+from conclave.engines.search.disk import files as module_of_files
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.disk.disk_search import DiskSearch
+from conclave.engines.search.disk.files import FileStore
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint, LabelKinds, group_footprints
+from conclave.engines.search.resumable import ResumableSearch
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels.structs import GROUP_BITS
+from tests.engines.search.memory.components import ENABLED, VALUES, Components, Part, components
+from tests.engines.search.memory.test_sleep_sets import demand_nearest_error, levels_of
 from tests.random_cases import cases, large
-from tests.search.memory.components import ENABLED, VALUES, Components, Part, components
-from tests.search.memory.test_sleep_sets import demand_nearest_error, levels_of
 
 TINY, PLENTY = 1, 1 << 24
 """Bytes: so few that tables are written again and again; so many that none is."""
@@ -233,7 +233,7 @@ def test_a_level_from_memory_is_expanded_whole(tmp_path: Path) -> None:
     machine = grid(6)
     counting = Counting(machine)
     kept = Checkpoint(tmp_path, {})
-    with patch("conclave.search.memory.memory_search.MIN_QUEUE", 16):
+    with patch("conclave.engines.search.memory.memory_search.MIN_QUEUE", 16):
         long = ResumableSearch(counting.subject, 1 << 28, None, kept, 0, 1, machine.footprints)
         while isinstance(long.current, MemorySearch) and long.current.depth < 3:
             long.advance(1e-5)

@@ -12,10 +12,10 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.disk import files as module_of_files
-from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
-from conclave.search.disk.sorted_files import VisitedFile
+from conclave.engines.search.disk import files as module_of_files
+from conclave.engines.search.disk.files import FileStore, RowFile, Words, rows_per_block
+from conclave.engines.search.disk.sorted_files import VisitedFile
+from conclave.semantics.native.kernels.load_kernels import load_kernels
 from tests.random_cases import cases
 
 State = tuple[int, ...]

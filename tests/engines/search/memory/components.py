@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 from numba import carray, cfunc
 
-from conclave.search.memory.sleep_sets import Footprint
-from tests.search.memory.machines import CHECK, SKIPPING_STEP, Machine, address_as_words
+from conclave.engines.search.memory.sleep_sets import Footprint
+from tests.engines.search.memory.machines import CHECK, SKIPPING_STEP, Machine, address_as_words
 
 VALUES = 3
 """A component has values below this."""

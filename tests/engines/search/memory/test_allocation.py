@@ -8,7 +8,7 @@ import mmap
 import numpy as np
 import pytest
 
-from conclave.search.memory.allocation import release, reserve, trim
+from conclave.engines.search.memory.allocation import release, reserve, trim
 
 
 def resident(array: np.ndarray) -> int:  # type: ignore[type-arg]

@@ -6,10 +6,8 @@ import numpy as np
 import pytest
 from numpy.typing import NDArray
 
-from conclave.native.kernels import structs
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.memory.allocation import HUGE_PAGE
-from conclave.search.memory.shard import (
+from conclave.engines.search.memory.allocation import HUGE_PAGE
+from conclave.engines.search.memory.shard import (
     LAYOUTS,
     MAX_SHARD_STATES,
     Buckets,
@@ -18,6 +16,8 @@ from conclave.search.memory.shard import (
     layout_for,
     max_capacity,
 )
+from conclave.semantics.native.kernels import structs
+from conclave.semantics.native.kernels.load_kernels import load_kernels
 
 SHARDS = 8
 

@@ -9,15 +9,15 @@ import pytest
 
 from conclave import Model, Range, Var, fault, invariant, rule, when
 from conclave.checking.run_engine import run_engine
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.persistence import Persistence
+from conclave.engines.search.search import SearchStatus
 from conclave.language.properties import Property, Scope
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
-from conclave.search.exploration import explore
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.persistence import Persistence
-from conclave.search.search import SearchStatus
-from tests.search.memory.machines import table_machine
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.engines.search.memory.machines import table_machine
 
 MANY = 200
 

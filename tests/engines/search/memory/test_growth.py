@@ -6,13 +6,13 @@ import ctypes
 
 import pytest
 
-from conclave.native.kernels import structs
-from conclave.search.memory import growth
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
-from tests.search.memory.interrupts import Interrupting
-from tests.search.memory.machines import chang_roberts
+from conclave.engines.search.memory import growth
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels import structs
+from tests.engines.search.memory.interrupts import Interrupting
+from tests.engines.search.memory.machines import chang_roberts
 
 ORDER = [[0, 3, 6, 1, 4, 7, 2, 5]]
 MEMORY = 1 << 28

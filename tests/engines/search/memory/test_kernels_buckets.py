@@ -7,14 +7,14 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.kernel_compiler import compile_kernels
-from conclave.native.kernels.kernel_language import Kernel, Word, kernels
-from conclave.native.kernels.load_kernels import Kernels, compile_object, load_kernels
-from conclave.native.kernels.structs import CACHE_LINE, Shard
-from conclave.search.memory import kernels_buckets, kernels_rows, kernels_tree
-from conclave.search.memory.allocation import reserve
-from conclave.search.memory.kernels_buckets import bucket_of, find_state, insert
-from conclave.search.memory.kernels_tree import store_root
+from conclave.engines.search.memory import kernels_buckets, kernels_rows, kernels_tree
+from conclave.engines.search.memory.allocation import reserve
+from conclave.engines.search.memory.kernels_buckets import bucket_of, find_state, insert
+from conclave.engines.search.memory.kernels_tree import store_root
+from conclave.semantics.native.kernels.kernel_compiler import compile_kernels
+from conclave.semantics.native.kernels.kernel_language import Kernel, Word, kernels
+from conclave.semantics.native.kernels.load_kernels import Kernels, compile_object, load_kernels
+from conclave.semantics.native.kernels.structs import CACHE_LINE, Shard
 from tests.random_cases import cases
 
 BUCKETS = 3

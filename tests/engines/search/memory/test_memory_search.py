@@ -12,12 +12,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
+from tests.engines.search.memory.machines import Machine, chang_roberts, table_machine
+from tests.engines.search.memory.naive import Naive, tables
 from tests.random_cases import cases
-from tests.search.memory.machines import Machine, chang_roberts, table_machine
-from tests.search.memory.naive import Naive, tables
 
 MEMORY = 1 << 30
 

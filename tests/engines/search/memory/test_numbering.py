@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.search.memory.shard import Numbering
+from conclave.engines.search.memory.shard import Numbering
 
 SHARDS = 3
 LEVELS = st.lists(st.lists(st.integers(0, 3), min_size=SHARDS, max_size=SHARDS), min_size=1, max_size=6)

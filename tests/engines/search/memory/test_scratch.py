@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.native.kernels import structs
-from conclave.search.memory.shard import ScratchBuffers
+from conclave.engines.search.memory.shard import ScratchBuffers
+from conclave.semantics.native.kernels import structs
 
 NODES = 5
 

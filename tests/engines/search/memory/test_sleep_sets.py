@@ -15,29 +15,29 @@ from hypothesis import strategies as st
 from conclave import Bool, Fifo, Map, Model, Param, Range, Var, fault, rule, when
 from conclave import Counter as Unbounded
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
+from conclave.engines.search.memory import memory_search as module
+from conclave.engines.search.memory import sleep_sets as commuting_module
+from conclave.engines.search.memory.growth import ensure_capacity, rehash, run_to_end
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint, footprints_of, group_footprints
+from conclave.engines.search.memory.state_graph import build_graph
+from conclave.engines.search.search import SearchStatus
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.garcia_molina import GarciaMolina
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.lamport import Lamport
 from conclave.models.ring import Ring
-from conclave.native.compiled import NativeSystem, compile_native
-from conclave.native.kernels.structs import EXPAND, MAX_GROUPS, NEEDS_CAPACITY
-from conclave.search.memory import memory_search as module
-from conclave.search.memory import sleep_sets as commuting_module
-from conclave.search.memory.growth import ensure_capacity, rehash, run_to_end
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, footprints_of, group_footprints
-from conclave.search.memory.state_graph import build_graph
-from conclave.search.search import SearchStatus
-from conclave.transitions.evaluate_expr import StepEvaluator
-from conclave.transitions.expr import Expr, Terms, postorder
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.native.compiled import NativeSystem, compile_native
+from conclave.semantics.native.kernels.structs import EXPAND, MAX_GROUPS, NEEDS_CAPACITY
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator
+from conclave.semantics.transitions.expr import Expr, Terms, postorder
+from conclave.semantics.transitions.system import CellState, TransitionSystem
+from tests.engines.search.memory.components import DISABLED, ENABLED, Components, Part, components
 from tests.random_cases import cases, some
 from tests.random_models import model_of
-from tests.search.memory.components import DISABLED, ENABLED, Components, Part, components
 
 MEMORY = 1 << 30
 

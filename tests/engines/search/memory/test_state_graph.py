@@ -8,21 +8,21 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.memory import memory_search, shard
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.state_graph import build_graph, evaluate, has_expanded
+from conclave.engines.search.search import SearchStatus
 from conclave.models.lamport import Lamport
 from conclave.models.paxos import Paxos
-from conclave.runs.forecast import Forecast
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.memory import memory_search, shard
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
-from conclave.search.search import SearchStatus
+from conclave.semantics.requests.forecast import Forecast
+from conclave.semantics.requests.request import Request
+from tests.engines.search.memory.components import components
+from tests.engines.search.memory.machines import chang_roberts, table_machine
+from tests.engines.search.memory.naive import tables
+from tests.engines.search.memory.test_memory_search import MEMORY, run
 from tests.random_cases import cases
-from tests.search.memory.components import components
-from tests.search.memory.machines import chang_roberts, table_machine
-from tests.search.memory.naive import tables
-from tests.search.memory.test_memory_search import MEMORY, run
 
 
 @settings(max_examples=cases(200))
@@ -106,7 +106,7 @@ def test_sleep_sets_replace_a_log_that_will_overflow(monkeypatch: pytest.MonkeyP
     logged = explore(Request(Paxos(n=3)), for_graph=True)
     monkeypatch.setattr(Forecast, "states", 1e12)
     monkeypatch.setattr(memory_search, "_MAX_EXTRAPOLATION", 10**9)
-    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-4)
+    monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-4)
     skipping = explore(Request(Paxos(n=3)), for_graph=True)
 
     search = skipping.search.all_in_memory

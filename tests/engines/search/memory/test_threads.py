@@ -10,14 +10,14 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.search.memory import memory_search as module
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.state_graph import build_graph, evaluate
-from conclave.search.search import SearchStatus
+from conclave.engines.search.memory import memory_search as module
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.state_graph import build_graph, evaluate
+from conclave.engines.search.search import SearchStatus
+from tests.engines.search.memory.machines import Machine, chang_roberts, table_machine
+from tests.engines.search.memory.naive import tables
 from tests.random_cases import cases
-from tests.search.memory.machines import Machine, chang_roberts, table_machine
-from tests.search.memory.naive import tables
 
 MEMORY = 1 << 30
 ORDER = [[3 * i % 8 + 1 for i in range(8)]]

@@ -10,23 +10,23 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import Map, Model, Param, Range, Set, Var, rule, when
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.memory import growth
-from conclave.search.memory import memory_search as module
-from conclave.search.memory import tree as dictionaries
-from conclave.search.memory import tree_shape as shapes
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.tree_shape import default_shape
-from conclave.search.search import SearchStatus
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.memory import growth
+from conclave.engines.search.memory import memory_search as module
+from conclave.engines.search.memory import tree as dictionaries
+from conclave.engines.search.memory import tree_shape as shapes
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.tree_shape import default_shape
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from conclave.semantics.requests.request import Request
+from tests.engines.search.memory.components import components
+from tests.engines.search.memory.interrupts import Interrupting
+from tests.engines.search.memory.machines import chang_roberts
+from tests.engines.search.memory.test_threads import everything
+from tests.engines.search.memory.test_tree_tuning import ORDER, run
 from tests.random_cases import cases, large
-from tests.search.memory.components import components
-from tests.search.memory.interrupts import Interrupting
-from tests.search.memory.machines import chang_roberts
-from tests.search.memory.test_threads import everything
-from tests.search.memory.test_tree_tuning import ORDER, run
 
 
 @pytest.mark.parametrize("threads", [large(1), 2])

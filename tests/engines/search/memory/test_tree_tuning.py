@@ -9,16 +9,14 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels import structs
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.memory import growth, shard
-from conclave.search.memory import memory_search as module
-from conclave.search.memory import tree_shape as choosing
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.state_graph import build_graph
-from conclave.search.memory.tree import CompressionTree
-from conclave.search.memory.tree_shape import (
+from conclave.engines.search.memory import growth, shard
+from conclave.engines.search.memory import memory_search as module
+from conclave.engines.search.memory import tree_shape as choosing
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.state_graph import build_graph
+from conclave.engines.search.memory.tree import CompressionTree
+from conclave.engines.search.memory.tree_shape import (
     MAX_ID_BITS,
     ROOT_BITS,
     TreeSample,
@@ -28,12 +26,14 @@ from conclave.search.memory.tree_shape import (
     estimate_cost,
     nibbles_of_root,
 )
-from conclave.search.search import SearchStatus
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels import structs
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from tests.engines.search.memory.components import components
+from tests.engines.search.memory.interrupts import Interrupting
+from tests.engines.search.memory.machines import Machine, chang_roberts
+from tests.engines.search.memory.test_threads import everything
 from tests.random_cases import cases, large, some
-from tests.search.memory.components import components
-from tests.search.memory.interrupts import Interrupting
-from tests.search.memory.machines import Machine, chang_roberts
-from tests.search.memory.test_threads import everything
 
 MEMORY = 1 << 30
 N = 9

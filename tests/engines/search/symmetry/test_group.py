@@ -7,7 +7,7 @@ from math import factorial
 
 import pytest
 
-from conclave.search.symmetry.group import Permutation, SymmetryGroup, find_group, plain_changes, transposition
+from conclave.engines.search.symmetry.group import Permutation, SymmetryGroup, find_group, plain_changes, transposition
 
 pytestmark = pytest.mark.quick
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.search.symmetry.renaming import cells_of
-from conclave.transitions.evaluate_expr import StepEvaluator, evaluate
-from conclave.transitions.expr import Expr, TooLarge
-from conclave.transitions.system import CellState, TransitionSystem
+from conclave.engines.search.symmetry.normal_terms import NormalTerms
+from conclave.engines.search.symmetry.renaming import cells_of
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.evaluate_expr import StepEvaluator, evaluate
+from conclave.semantics.transitions.expr import Expr, TooLarge
+from conclave.semantics.transitions.system import CellState, TransitionSystem
+from tests.engines.search.symmetry.alike_models import alike_model
 from tests.random_cases import cases, some
 from tests.random_models import model_of
-from tests.search.symmetry.alike_models import alike_model
 
 MOST = 30
 """States that are looked at."""

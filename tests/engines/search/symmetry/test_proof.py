@@ -9,14 +9,14 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelFault
-from conclave.compiler.compile import compile_model
+from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.language.model import State
 from conclave.language.properties import Property
-from conclave.runs.interpreter import Interpreter
-from conclave.search.symmetry.proof import SymmetryProver
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.transitions.system import Instance, TransitionSystem
+from tests.engines.search.symmetry.alike_models import NODES, alike_model, renamed
 from tests.random_cases import cases, some
-from tests.search.symmetry.alike_models import NODES, alike_model, renamed
 
 MOST = 30
 """States of a model that are looked at."""
@@ -103,7 +103,7 @@ def test_all_observables_of_an_instance_are_compared() -> None:
         "later_predicates",
         "executions",
         "terms",
-        "reduction",  # its image under a symmetry is a sound reduction, too: see confluence/conditions.py
+        "reduction",  # its image under a symmetry is a sound reduction, too: see engines/confluence/conditions.py
         "_variable_cells",
     }
     asked = {"cells", "constants", "instances", "predicates", "start"}

@@ -6,19 +6,19 @@ from typing import Any
 
 import pytest
 
+from conclave.engines.search.exploration import Exploration, explore
+from conclave.engines.search.search import SearchStatus
+from conclave.engines.search.symmetry import symmetry_reduction
+from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.search.exploration import Exploration, explore
-from conclave.search.search import SearchStatus
-from conclave.search.symmetry import symmetry_reduction
-from conclave.search.symmetry.quotient_search import QuotientSearch
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from tests.engines.search.symmetry.alike_models import alike_model
+from tests.engines.search.symmetry.raft_election import ForgetfulRaft, RaftElection
 from tests.random_cases import cases, large
-from tests.search.symmetry.alike_models import alike_model
-from tests.search.symmetry.raft_election import ForgetfulRaft, RaftElection
 
 MEMORY, LITTLE = 64 << 20, 12 << 20
 

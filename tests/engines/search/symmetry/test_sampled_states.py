@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from conclave.compiler.compile import compile_model
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.symmetry.proof import SampledStates, SymmetryProver
+from conclave.engines.search.symmetry.renaming import Renaming
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.symmetry.proof import SampledStates, SymmetryProver
-from conclave.search.symmetry.renaming import Renaming
-from conclave.transitions.expr import Terms
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.expr import Terms
+from tests.engines.search.symmetry.alike_models import alike_model, renamed
+from tests.engines.search.symmetry.test_proof import EXCHANGE, TURN, first_states
 from tests.random_cases import cases
-from tests.search.symmetry.alike_models import alike_model, renamed
-from tests.search.symmetry.test_proof import EXCHANGE, TURN, first_states
 
 
 def test_plain_states_are_renamed() -> None:

@@ -7,19 +7,19 @@ import pytest
 from conclave import Map, Model, Optional, Param, Range, Var, check, rule, when
 from conclave.base.deadline import GaveUp
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.engines.search.exploration import explore
+from conclave.engines.search.memory import memory_search
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.search import Search, SearchStatus
+from conclave.engines.search.symmetry import quotient_search, symmetry_reduction
+from conclave.engines.search.symmetry.proof import SymmetryProver
+from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.property_selection import select_properties
-from conclave.runs.request import Request
-from conclave.search.exploration import explore
-from conclave.search.memory import memory_search
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.search import Search, SearchStatus
-from conclave.search.symmetry import quotient_search, symmetry_reduction
-from conclave.search.symmetry.proof import SymmetryProver
-from conclave.search.symmetry.quotient_search import QuotientSearch
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from tests.engines.search.symmetry.raft_election import RaftElection
 from tests.language.snippets import load_class
 from tests.random_cases import large
-from tests.search.symmetry.raft_election import RaftElection
 
 
 def search_of(model: RaftElection | ChangRoberts, may_reduce: bool = True) -> Search:
@@ -54,7 +54,7 @@ def test_slow_detection_is_retried_only_with_more_time(factor, is_retried, at_on
 
     monkeypatch.setattr(SymmetryProver, "is_symmetry", is_symmetry)
     monkeypatch.setattr(symmetry_reduction, "RETRY_FACTOR", factor)
-    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-3)
+    monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-3)
     monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-3)
     assert isinstance(search_of(ChangRoberts(n=6)), MemorySearch)
     assert (len(asked) > 1) == is_retried
@@ -122,7 +122,7 @@ def test_none_and_the_first_value_are_distinguished():
 @pytest.mark.parametrize(("free", "kind"), [(10**12, QuotientSearch), (0, MemorySearch)])
 def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypatch):
     monkeypatch.setattr(quotient_search, "FREE_PERMUTATIONS", free)
-    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-3)
+    monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-3)
     monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-3)
     found = explore(Request(Pairs(), memory=256 << 20), may_reduce=True).search
     assert isinstance(found, kind) and found.states == 764

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from llvmlite import binding
 
-from conclave.native.kernels.processor import Processor
+from conclave.semantics.native.kernels.processor import Processor
 
 ARM_ELF = b"\xb7\x00"
 """What tells in the first bytes of an object file that it is for 64-bit ARM."""

@@ -8,11 +8,11 @@ from typing import Any
 import numpy as np
 import pytest
 
-from conclave.native.kernels.fields import Struct, Structs, cache_padded, inline_array
-from conclave.native.kernels.kernel_compiler import KernelError, compile_kernels
-from conclave.native.kernels.kernel_language import Halves, Kernel, Longs, Word, address_of
-from conclave.native.kernels.kernel_machine import fetch_add
-from conclave.native.kernels.load_kernels import Kernels, compile_object
+from conclave.semantics.native.kernels.fields import Struct, Structs, cache_padded, inline_array
+from conclave.semantics.native.kernels.kernel_compiler import KernelError, compile_kernels
+from conclave.semantics.native.kernels.kernel_language import Halves, Kernel, Longs, Word, address_of
+from conclave.semantics.native.kernels.kernel_machine import fetch_add
+from conclave.semantics.native.kernels.load_kernels import Kernels, compile_object
 
 pytestmark = pytest.mark.quick
 

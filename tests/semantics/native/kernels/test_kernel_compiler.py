@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.kernel_compiler import KernelError, compile_kernels
-from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Kernel, Longs, Word
-from conclave.native.kernels.kernel_machine import (
+from conclave.semantics.native.kernels.kernel_compiler import KernelError, compile_kernels
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Kernel, Longs, Word
+from conclave.semantics.native.kernels.kernel_machine import (
     claim_half,
     compare_eight,
     copy_eight,
@@ -29,7 +29,7 @@ from conclave.native.kernels.kernel_machine import (
     store_half,
     trailing_zeros,
 )
-from conclave.native.kernels.load_kernels import Kernels, compile_object
+from conclave.semantics.native.kernels.load_kernels import Kernels, compile_object
 from tests.random_cases import cases
 
 WRAP = 1 << 64

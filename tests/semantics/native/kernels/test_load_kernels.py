@@ -13,9 +13,9 @@ import pytest
 
 from conclave import check
 from conclave.base.cache import read_cached
-from conclave.native.kernels import load_kernels as library
-from conclave.native.kernels.optimizer import BackgroundOptimizer
-from tests.native.kernels.another_processor import ARM_ELF, another_processor
+from conclave.semantics.native.kernels import load_kernels as library
+from conclave.semantics.native.kernels.optimizer import BackgroundOptimizer
+from tests.semantics.native.kernels.another_processor import ARM_ELF, another_processor
 
 
 @pytest.fixture(autouse=True)
@@ -108,7 +108,7 @@ def test_changed_sources_change_the_cache_key(monkeypatch: pytest.MonkeyPatch) -
 
 
 def test_nothing_is_loaded_before_a_search() -> None:
-    code = "import sys, conclave.search.memory.memory_search; print({'numba', 'llvmlite'} & set(sys.modules))"
+    code = "import sys, conclave.engines.search.memory.memory_search; print({'numba', 'llvmlite'} & set(sys.modules))"
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
     assert done.stdout == "set()\n"
 
@@ -116,10 +116,10 @@ def test_nothing_is_loaded_before_a_search() -> None:
 def test_a_search_does_not_need_numba() -> None:
     code = (
         "import sys, numpy as np\n"
-        "from conclave.search.memory.memory_search import MemorySearch\n"
-        "from conclave.search.memory.search_problem import SearchProblem\n"
-        "from conclave.compiler.compile import compile_model\n"
-        "from conclave.native.compiled import compile_native\n"
+        "from conclave.engines.search.memory.memory_search import MemorySearch\n"
+        "from conclave.engines.search.memory.search_problem import SearchProblem\n"
+        "from conclave.semantics.compiler.compile import compile_model\n"
+        "from conclave.semantics.native.compiled import compile_native\n"
         "from models.chang_roberts import ChangRoberts\n"
         "system = compile_model(ChangRoberts(n=3), [])\n"
         "native = compile_native(system)\n"

@@ -2,7 +2,7 @@ import sys
 
 import pytest
 
-from tests.programs.comparisons.scripts import new_bench
+from tests.systems.programs.comparisons.scripts import new_bench
 
 
 @pytest.fixture(scope="session")

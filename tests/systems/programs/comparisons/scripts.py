@@ -7,9 +7,9 @@ import sys
 from contextlib import contextmanager
 from typing import NamedTuple
 
-from conclave.programs import departures
-from tests.programs.comparisons.generation import Collecting
-from tests.programs.comparisons.virtual import SAMPLES, VirtualMachine
+from conclave.systems.programs import departures
+from tests.systems.programs.comparisons.generation import Collecting
+from tests.systems.programs.comparisons.virtual import SAMPLES, VirtualMachine
 
 _REAL_RUNS = 3
 """Under load, a short timeout may expire before another thread has run. So a difference has to repeat."""

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import strategies as st
 from hypothesis.stateful import initialize, rule
 
-from tests.programs.comparisons.generation import SEEDS, Templates, run_machine
-from tests.programs.comparisons.scripts import Script
+from tests.systems.programs.comparisons.generation import SEEDS, Templates, run_machine
+from tests.systems.programs.comparisons.scripts import Script
 
 WORDS = {
     "task": [1, 2, 3],

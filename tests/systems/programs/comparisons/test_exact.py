@@ -5,11 +5,11 @@ from functools import reduce
 from pathlib import Path
 from types import CodeType
 
-from conclave.actors.rewriting import HIDDEN
-from conclave.programs.departures import DEPARTURES, Treatment
-from conclave.programs.loading.library import ACCELERATORS
-from tests.programs.comparisons import test_asyncio, test_files, test_library, test_sockets, test_threads
-from tests.programs.comparisons.scripts import Step
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs.departures import DEPARTURES, Treatment
+from conclave.systems.programs.loading.library import ACCELERATORS
+from tests.systems.programs.comparisons import test_asyncio, test_files, test_library, test_sockets, test_threads
+from tests.systems.programs.comparisons.scripts import Step
 
 NOT_COMPARED = {
     "they end the process: see test_recovery.py": "posix: _exit abort",

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import strategies as st
 from hypothesis.stateful import initialize, rule
 
-from tests.programs.comparisons.generation import SEEDS, Templates, run_machine
-from tests.programs.comparisons.scripts import Script
+from tests.systems.programs.comparisons.generation import SEEDS, Templates, run_machine
+from tests.systems.programs.comparisons.scripts import Script
 
 PATHS = ["a", "b", "d", "d/a", "d/e", "e", "a/", "d/", "d/../b", "./a", "a/x", "d/.", "d//a"]
 WORDS = {

@@ -5,8 +5,8 @@ from functools import partial
 import pytest
 from hypothesis.stateful import initialize, rule
 
-from tests.programs.comparisons.generation import SEEDS, Templates, run_machine
-from tests.programs.comparisons.scripts import Script
+from tests.systems.programs.comparisons.generation import SEEDS, Templates, run_machine
+from tests.systems.programs.comparisons.scripts import Script
 
 WORDS = {
     "clock": ["time.monotonic()", "time.time()"],

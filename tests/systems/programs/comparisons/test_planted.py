@@ -5,13 +5,13 @@ from functools import partial
 import pytest
 
 from conclave import PostgresServer, RedisServer
-from conclave.programs.loading import logs
-from conclave.programs.machine import network, threads
-from conclave.programs.machine.endpoints import Endpoint
-from conclave.programs.machine.locks import Lock
-from conclave.programs.machine.volume import Volume
-from tests.programs import test_redis_server
-from tests.programs.comparisons import (
+from conclave.systems.programs.loading import logs
+from conclave.systems.programs.machine import network, threads
+from conclave.systems.programs.machine.endpoints import Endpoint
+from conclave.systems.programs.machine.locks import Lock
+from conclave.systems.programs.machine.volume import Volume
+from tests.systems.programs import test_redis_server
+from tests.systems.programs.comparisons import (
     test_asyncio,
     test_files,
     test_library,
@@ -20,7 +20,7 @@ from tests.programs.comparisons import (
     test_sockets,
     test_threads,
 )
-from tests.programs.comparisons.generation import run_machine
+from tests.systems.programs.comparisons.generation import run_machine
 
 pytestmark = pytest.mark.middle
 

@@ -12,11 +12,11 @@ from hypothesis import strategies as st
 from hypothesis.stateful import precondition, rule
 
 from conclave.base.errors import ModelMistake
-from tests.programs.comparisons.generation import SEEDS, Collecting, run_machine
-from tests.programs.comparisons.statements import LOCKS, ROWS, SAVEPOINTS, TABLES, generate, templates_of
-from tests.programs.model_postgres import HOUR, SCHEMA, Model, retuned
-from tests.programs.real_postgres import Client, answer, request, wait_until
 from tests.random_cases import cases
+from tests.systems.programs.comparisons.generation import SEEDS, Collecting, run_machine
+from tests.systems.programs.comparisons.statements import LOCKS, ROWS, SAVEPOINTS, TABLES, generate, templates_of
+from tests.systems.programs.model_postgres import HOUR, SCHEMA, Model, retuned
+from tests.systems.programs.real_postgres import Client, answer, request, wait_until
 
 pytest.importorskip("pglast")
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.programs.comparisons.scripts import Step
+from tests.systems.programs.comparisons.scripts import Step
 
 LISTENING = "listener = tcp(); (listener.bind(at(0)), listener.listen())"
 CONNECTED = f"{LISTENING}; client = tcp(None); client.connect(at(0)); server = accepted(listener)"

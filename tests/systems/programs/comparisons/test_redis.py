@@ -11,9 +11,9 @@ import pytest
 from hypothesis import strategies as st
 from hypothesis.stateful import initialize, rule
 
-from tests.programs import test_redis_server
-from tests.programs.comparisons.generation import SEEDS, Collecting, Templates, run_machine
-from tests.programs.test_redis_server import PATIENCE, Driven, await_blocked, read_reply, redis
+from tests.systems.programs import test_redis_server
+from tests.systems.programs.comparisons.generation import SEEDS, Collecting, Templates, run_machine
+from tests.systems.programs.test_redis_server import PATIENCE, Driven, await_blocked, read_reply, redis
 
 real = test_redis_server.real
 

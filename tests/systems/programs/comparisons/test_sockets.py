@@ -6,8 +6,8 @@ import pytest
 from hypothesis import strategies as st
 from hypothesis.stateful import initialize, precondition, rule
 
-from tests.programs.comparisons.generation import SEEDS, Templates, run_machine
-from tests.programs.comparisons.scripts import Script
+from tests.systems.programs.comparisons.generation import SEEDS, Templates, run_machine
+from tests.systems.programs.comparisons.scripts import Script
 
 WORDS = {
     "now": [0, 0, "SHORT"],

@@ -8,15 +8,15 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
-from conclave.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
-from conclave.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.programs.behavior import new_modules
-from conclave.programs.directory import DirectoryProcess
-from conclave.programs.machine.packets import Alarm, Reset
-from conclave.programs.process import ProgramProcess
-from conclave.programs.world import World
+from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
+from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
+from conclave.systems.programs.behavior import new_modules
+from conclave.systems.programs.directory import DirectoryProcess
+from conclave.systems.programs.machine.packets import Alarm, Reset
+from conclave.systems.programs.process import ProgramProcess
+from conclave.systems.programs.world import World
 
 SAMPLES = Path(__file__).parent / "samples"
 MOST_RUNS = 100
@@ -162,5 +162,5 @@ class Run:
                 pending.append((receiver, ActorEvent(EventKind.MESSAGE, InternedMessage(packet), me)))
 
     def _closed(self, me):
-        """Return the bits of the peers that do not listen, as ``programs/links.py`` does."""
+        """Return the bits of the peers that do not listen, as ``systems/programs/links.py`` does."""
         return sum(1 << other.me for other in self._programs if other.me != me and not other.network.listens())

@@ -4,11 +4,11 @@ import shlex
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.checking.adapters.auto.race import Entrant, Race
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EVERY_N, EXPLORER
-from conclave.runs.verdict import Run
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
+from conclave.semantics.results.verdict import Run
 
 
 def with_next_step(result: Run, race: Race) -> Run:
@@ -49,7 +49,7 @@ def _refuses(entrant: Entrant, model: Model) -> bool:
     if entrant.name != EVERY_N:
         return False
 
-    from conclave.checking.engines.every_n.engine import translation_error
+    from conclave.checking.adapters.every_n.engine import translation_error
 
     return translation_error(model) is not None
 

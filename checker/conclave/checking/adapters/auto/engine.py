@@ -10,17 +10,17 @@ from __future__ import annotations
 from dataclasses import replace
 
 from conclave.base.deadline import Deadline
+from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
+from conclave.checking.adapters.symbolic.engine import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
-from conclave.checking.engines.auto.portfolio import Portfolio, has_endless_states
-from conclave.checking.engines.explorer.engine import ExplorerEngine
-from conclave.checking.engines.symbolic.engine import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
-from conclave.compiler.size_limits import too_many_initial
-from conclave.runs.engine_names import AUTO, EXPLORER
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run
-from conclave.smt.effort import BOUNDED, INDUCTION
+from conclave.engines.smt.effort import BOUNDED, INDUCTION
+from conclave.semantics.compiler.size_limits import too_many_initial
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.verdict import Run
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer."""

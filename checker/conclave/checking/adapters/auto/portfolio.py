@@ -17,22 +17,31 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfT
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
+from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
+from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.account import with_growth_note, with_next_step
-from conclave.checking.engines.auto.race import PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.merging import merge
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import ALL_DECIDED, SEARCH_ON, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.merging import merge
+from conclave.semantics.results.verdict import (
+    ALL_DECIDED,
+    SEARCH_ON,
+    STOPPED_AT_ERROR,
+    Outcome,
+    Run,
+    Stop,
+    Verdict,
+    withheld,
+)
 
 if TYPE_CHECKING:
-    from conclave.checking.engines.auto.worker import Answer
+    from conclave.checking.adapters.auto.worker import Answer
 
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
 ENDLESS_PATIENCE_SECONDS = 10.0
@@ -199,8 +208,8 @@ class Portfolio:
 
     def _start_workers(self) -> None:
         """Fork all at once, while the explorer has few states: a worker keeps the memory that it has inherited."""
-        from conclave.checking.engines.auto.worker import start_engine
-        from conclave.native.kernels.load_kernels import load_kernels
+        from conclave.checking.adapters.auto.worker import start_engine
+        from conclave.semantics.native.kernels.load_kernels import load_kernels
 
         load_kernels()  # a worker must not be paused while it holds the lock of their cache
         self._has_workers = True

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from conclave.base.scheduler import Task
 from conclave.checking.engine import PortfolioRole
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER, POR
+from conclave.semantics.results.engine_names import EXPLORER, POR
 
 HEAD_START_SECONDS = 1.5
 """The explorer works alone for this much processor time. Most checks end in it, with the same output each time.

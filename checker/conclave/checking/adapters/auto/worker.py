@@ -16,10 +16,10 @@ from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.covering import covers
-from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import covers
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
 
 
 def _answer(request: Request, engine: str, channel: Channel) -> None:
-    from conclave.smt.sat import CadicalSolver
+    from conclave.engines.smt.sat import CadicalSolver
 
     CadicalSolver.may_use_child = False  # this process can be killed itself
     answered: set[str] = set()

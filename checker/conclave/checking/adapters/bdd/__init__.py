@@ -1,1 +1,1 @@
-"""The engine ``bdd``. The package ``conclave.bdd`` finds its proofs."""
+"""The engine ``bdd``. The package ``conclave.engines.bdd`` finds its proofs."""

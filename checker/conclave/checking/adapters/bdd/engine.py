@@ -3,11 +3,11 @@
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError
+from conclave.checking.adapters.symbolic.engine import CERTIFICATE
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.checking.engines.symbolic.engine import CERTIFICATE
-from conclave.runs.engine_names import BDD
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import BDD
+from conclave.semantics.results.verdict import Run
 
 
 def has_bdd_library() -> bool:
@@ -32,6 +32,6 @@ class BddEngine(Engine):
 
     def check(self, request: Request) -> Run:
         require_bdd_library()
-        from conclave.checking.engines.bdd.verdicts import BddCheck
+        from conclave.checking.adapters.bdd.verdicts import BddCheck
 
         return BddCheck(request, request.option(CERTIFICATE)).check()

@@ -3,18 +3,18 @@
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.bdd.prover import Attempt
-from conclave.bdd.subject import ProofSubject
-from conclave.bdd.variables import Unsupported
 from conclave.checking.verdicts.temporal import formula_errors
+from conclave.engines.bdd.prover import Attempt
+from conclave.engines.bdd.subject import ProofSubject
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.liveness.decide import find_vacuity
+from conclave.engines.liveness.graph.valuation import met_goal
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Always, CtlFormula, Formula, is_propositional, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.model import Model
 from conclave.language.properties import TemporalProperty
-from conclave.liveness.decide import find_vacuity
-from conclave.liveness.graph.valuation import met_goal
-from conclave.liveness.resolve import resolve_atoms
-from conclave.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.state_formulas import StateFormulas
 
 
 class Vacuity(NamedTuple):

@@ -4,42 +4,50 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
-from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
-from conclave.bdd.diagrams import BYTES_PER_NODE
-from conclave.bdd.discharge import Confirmation
-from conclave.bdd.prover import BddProver, Proved, Refuted
-from conclave.bdd.queues import COUNTING_UNSUPPORTED
-from conclave.bdd.subject import ProofSubject, counter_limit_for, proof_subject
-from conclave.bdd.variables import Unsupported
+from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck
 from conclave.checking.engine import timed_run
-from conclave.checking.engines.bdd.vacuity import Vacuity, VacuityCheck
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import compilation_stopped, stopped_by
+from conclave.engines.audit.random_runs import RandomRunAudit
+from conclave.engines.bdd.confirm import ConfirmationScript, read_proof, verify
+from conclave.engines.bdd.diagrams import BYTES_PER_NODE
+from conclave.engines.bdd.discharge import Confirmation
+from conclave.engines.bdd.prover import BddProver, Proved, Refuted
+from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED
+from conclave.engines.bdd.subject import ProofSubject, counter_limit_for, proof_subject
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.smt.certificate import CertificateSubject
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck
+from conclave.engines.smt.smtlib import NotSmtLib
 from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.engine_names import BDD
-from conclave.runs.progress import Progress
-from conclave.runs.property_selection import PropertySelection, select_properties
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder, met_initially
-from conclave.smt.certificate import CertificateSubject
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
-from conclave.smt.smtlib import NotSmtLib
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.property_selection import PropertySelection, select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import BDD
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import (
+    STOPPED_AT_ERROR,
+    Outcome,
+    Run,
+    Stop,
+    Verdict,
+    VerdictBuilder,
+    met_initially,
+)
+from conclave.semantics.traces.replay import ReplayError, replay
 
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""

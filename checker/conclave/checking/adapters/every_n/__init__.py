@@ -1,1 +1,1 @@
-"""The engine ``every-n``. The package ``conclave.every_n`` finds its proofs."""
+"""The engine ``every-n``. The package ``conclave.engines.every_n`` finds its proofs."""

@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
+from conclave.checking.adapters.every_n.failed_proofs import search_deadline, with_diagnosis
+from conclave.checking.adapters.every_n.lemma_file import LEMMAS, check_lemma_file, lemma_methods, write_lemma_file
+from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
+from conclave.checking.adapters.every_n.termination import TerminationVerdicts
+from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
+from conclave.checking.adapters.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.checking.engines.every_n.failed_proofs import search_deadline, with_diagnosis
-from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, lemma_methods, write_lemma_file
-from conclave.checking.engines.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
-from conclave.checking.engines.every_n.termination import TerminationVerdicts
-from conclave.checking.engines.every_n.timeouts import prove_under_any_timing, without_timing
-from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.verdicts.certificates import CertificateWriter, parameters_except_n, write_every_n_certificate
 from conclave.checking.verdicts.unknown import out_of_time, stop_with_remedy, stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -26,17 +26,17 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.expansion import is_timed
-from conclave.runs.covering import withdraw_uncovered
-from conclave.runs.engine_names import EVERY_N
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS
-from conclave.runs.property_selection import state_properties, temporal_properties
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.semantics.requests.property_selection import state_properties, temporal_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
-    from conclave.every_n.invariants.proof import Proof, ProofGap
-    from conclave.every_n.prover import InvariantProver
+    from conclave.engines.every_n.invariants.proof import Proof, ProofGap
+    from conclave.engines.every_n.prover import InvariantProver
 
 BUG_NOTICE = "This is a bug in Conclave: please report it"
 
@@ -99,8 +99,8 @@ class EveryNEngine(Engine):
         return VerdictBuilder(self.name, model, Extent(Method.EVERY_N, limits=(WITHOUT_MODEL_ERRORS,)))
 
     def _check(self, request: Request, termination: TerminationVerdicts | None = None) -> Run:
-        from conclave.every_n.prover import InvariantProver, with_all_obstacles
-        from conclave.smt.solvers import session
+        from conclave.engines.every_n.prover import InvariantProver, with_all_obstacles
+        from conclave.engines.smt.solvers import session
 
         states = [prop for prop in request.selection.states if prop.is_plain]
         invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
@@ -215,8 +215,8 @@ class EveryNEngine(Engine):
 
 def translation_error(model: Model) -> str | None:
     """Return why the model's rules cannot be translated for every number of nodes, or None if they can."""
-    from conclave.every_n.translation.transitions import translate_rules
-    from conclave.smt.solvers import session
+    from conclave.engines.every_n.translation.transitions import translate_rules
+    from conclave.engines.smt.solvers import session
 
     try:
         with session():
@@ -252,7 +252,7 @@ def _provable(request: Request) -> list[str]:
 
 
 def _is_vacuous(model: Model, prop: Property) -> bool:
-    from conclave.compiler.compile import compile_model
+    from conclave.semantics.compiler.compile import compile_model
 
     return prop.lacking is not None and compile_model(_with_few_nodes(model), [prop]).predicates[0].is_always_true
 
@@ -266,8 +266,8 @@ def _with_few_nodes(model: Model) -> Model:
 
 def _check_predicates(request: Request) -> None:
     """Raise the compiler's error if a predicate has no truth value, since that explains a failed proof."""
-    from conclave.compiler.compile import compile_model
-    from conclave.compiler.truth_tests import NoTruthValue
+    from conclave.semantics.compiler.compile import compile_model
+    from conclave.semantics.compiler.truth_tests import NoTruthValue
 
     try:
         with interruptible(request.deadline):
@@ -283,7 +283,7 @@ def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict
 
     Beside the explorer, the small instances have been searched before the proof.
     """
-    from conclave.audit.random_runs import RandomRunAudit
+    from conclave.engines.audit.random_runs import RandomRunAudit
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
     violated = small.violations(proved) if proved and not request.is_beside_explorer else {}
@@ -344,9 +344,9 @@ def _prove_invariant(
     gaps: dict[str, ProofGap],
 ) -> tuple[Verdict, list[str]]:
     """Return the verdict on an invariant, and notes on the lemmas of its proof. Add to ``proofs`` or ``gaps``."""
-    from conclave.every_n.invariants.proof import ProofGap
-    from conclave.every_n.prover import LemmasNeeded
-    from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
+    from conclave.engines.every_n.invariants.proof import ProofGap
+    from conclave.engines.every_n.prover import LemmasNeeded
+    from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
 
     started = time.perf_counter()
 

@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.numerals import plural
-from conclave.checking.engines.every_n.small_instances import SmallInstances
+from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_history
 from conclave.language.properties import Property, TemporalProperty
-from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
-    from conclave.every_n.invariants.proof import ProofGap
+    from conclave.engines.every_n.invariants.proof import ProofGap
 
 DIAGNOSIS_SHARE = 0.15
 MAX_DIAGNOSIS_SECONDS = 5.0
@@ -38,8 +38,8 @@ def search_deadline(request: Request, waiting: int = 0) -> Deadline:
 
 def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> Verdict:
     """Return the verdict as it is if there is no gap, or if time runs out."""
-    from conclave.every_n.diagnosis.explanation import explain
-    from conclave.smt.solvers import session
+    from conclave.engines.every_n.diagnosis.explanation import explain
+    from conclave.engines.smt.solvers import session
 
     if gap is None or verdict.outcome is not Outcome.UNKNOWN:
         return verdict

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import UsageError
 from conclave.checking.verdicts.certificates import save_certificate
-from conclave.runs.request import Option
+from conclave.semantics.requests.request import Option
 
 if TYPE_CHECKING:
-    from conclave.every_n.invariants.lemma_source import LemmaSource
-    from conclave.every_n.invariants.lemmas import Lemma
-    from conclave.every_n.translation.transitions import TranslatedRules
+    from conclave.engines.every_n.invariants.lemma_source import LemmaSource
+    from conclave.engines.every_n.invariants.lemmas import Lemma
+    from conclave.engines.every_n.translation.transitions import TranslatedRules
 
 LEMMAS = Option[Path | None](
     name="lemmas",
@@ -45,7 +45,7 @@ def check_lemma_file(path: Path, model: type) -> None:
 def lemma_methods(
     property_name: str, rules: TranslatedRules, lemmas: Sequence[Lemma]
 ) -> tuple[LemmaSource, Iterator[list[str]]]:
-    from conclave.every_n.invariants.lemma_source import LemmaSource
+    from conclave.engines.every_n.invariants.lemma_source import LemmaSource
 
     source = LemmaSource(rules)
     return source, (source.method(lemma, property_name) for lemma in lemmas)
@@ -53,7 +53,7 @@ def lemma_methods(
 
 def write_lemma_file(path: Path, property_name: str, source: LemmaSource, guessed: Iterator[list[str]]) -> str:
     """Write the file with the ``guessed`` methods, which come from ``source``. Return a note for the user."""
-    from conclave.every_n.invariants.lemma_source import NotPython
+    from conclave.engines.every_n.invariants.lemma_source import NotPython
 
     model = source.vocabulary.cls
     try:

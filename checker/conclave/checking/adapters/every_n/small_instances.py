@@ -9,9 +9,9 @@ from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EVERY_N, EXPLORER
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 MAX_NODES = 4
 ALL_SIZES = range(1, MAX_NODES + 1)
@@ -62,7 +62,7 @@ class SmallInstances:
         return verdict is not None and verdict.outcome is Outcome.HOLDS
 
     def _search(self, n: int, names: Sequence[str]) -> list[Verdict]:
-        from conclave.audit.discrepancy import AuditError
+        from conclave.engines.audit.discrepancy import AuditError
 
         model = self._request.model
         known = self._verdicts[n]
@@ -115,7 +115,7 @@ def search_instance(request: Request, small: Model, names: Sequence[str], looks_
 
 def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, int]:
     """Map each property that a small instance violates to the smallest such number of nodes."""
-    from conclave.audit.discrepancy import AuditError
+    from conclave.engines.audit.discrepancy import AuditError
 
     smallest: dict[str, int] = {}
     for n in sizes:

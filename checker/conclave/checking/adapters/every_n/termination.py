@@ -14,14 +14,14 @@ from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
-    from conclave.every_n.invariants.lemma_source import LemmaSource
-    from conclave.every_n.invariants.proof import ProofGap
-    from conclave.every_n.termination.conditions import TerminationConditions
-    from conclave.every_n.termination.prover import TerminationProof, TerminationProver
+    from conclave.engines.every_n.invariants.lemma_source import LemmaSource
+    from conclave.engines.every_n.invariants.proof import ProofGap
+    from conclave.engines.every_n.termination.conditions import TerminationConditions
+    from conclave.engines.every_n.termination.prover import TerminationProof, TerminationProver
 
 Answer = tuple[Verdict, list[str]]
 """The verdict on a property, and notes on what its proof uses."""
@@ -41,7 +41,7 @@ class TerminationVerdicts:
 
     @cached_property
     def _termination(self) -> TerminationProver:
-        from conclave.every_n.termination.prover import TerminationProver
+        from conclave.engines.every_n.termination.prover import TerminationProver
 
         return TerminationProver(self._request.model)
 
@@ -80,7 +80,7 @@ class TerminationVerdicts:
 
     def decide(self, prop: Property | TemporalProperty) -> Answer:
         """Search for a proof of a property that ``decide_at_once`` has left open. Raises the same errors."""
-        from conclave.every_n.termination.prover import NotProved
+        from conclave.engines.every_n.termination.prover import NotProved
 
         started = time.perf_counter()
         search = self._termination.prove if self._is_argued(prop) else self._termination.guess
@@ -122,7 +122,7 @@ class TerminationVerdicts:
         return f"{reason}: write {remedy}, or use --engine explorer"
 
     def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof, started: float) -> Answer:
-        from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
+        from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
 
         termination = self._termination
         try:

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.engines.every_n.small_instances import SmallInstances
+from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.timing.more_early_timeouts import FALLBACK_BUDGET
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.diagnostics.source_positions import class_position
@@ -21,9 +21,9 @@ from conclave.language.timeouts.budget import (
     budget_of,
     with_early_timeouts,
 )
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _NEEDS_TIMING = f"a proof for every n is about any timing, under which this is violated; use --engine {EXPLORER}"
 

@@ -1,1 +1,1 @@
-"""The engine ``explorer``. The packages ``conclave.search`` and ``conclave.liveness`` do its work."""
+"""The engine ``explorer``. The packages ``conclave.engines.search`` and ``conclave.engines.liveness`` do its work."""

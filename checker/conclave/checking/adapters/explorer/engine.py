@@ -12,22 +12,22 @@ from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uni
 from conclave.base.errors import UsageError
 from conclave.checking.engine import Engine
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
+from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 from conclave.language.classes.bytecode import is_user_class
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
-from conclave.runs.request import Option, Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Run
-from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
+from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
+from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run
 
 if TYPE_CHECKING:
-    from conclave.compiler.meter import Meter
-    from conclave.liveness.run_graph import RunGraph
-    from conclave.runs.probabilistic_results import Chances
-    from conclave.search.exploration import Exploration
-    from conclave.search.persistence import OnCluster
-    from conclave.search.tabled import TabledSystem
-    from conclave.transitions.system import TransitionSystem
+    from conclave.engines.liveness.run_graph import RunGraph
+    from conclave.engines.search.exploration import Exploration
+    from conclave.engines.search.persistence import OnCluster
+    from conclave.engines.search.tabled import TabledSystem
+    from conclave.semantics.compiler.meter import Meter
+    from conclave.semantics.results.probabilistic_results import Chances
+    from conclave.semantics.transitions.system import TransitionSystem
 
 EXHAUSTIVE = Option("exhaustive", False, "explore all states, even if the result is known earlier")
 NO_SYMMETRY = Option("no_symmetry", False, "turn off symmetry reduction")
@@ -90,7 +90,7 @@ class ExplorerEngine(Engine):
     options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
 
     def check(self, request: Request) -> Run:
-        from conclave.checking.engines.explorer.tiers import check_in_tiers
+        from conclave.checking.adapters.explorer.tiers import check_in_tiers
 
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
         if is_in_memory and subject_of(request.model).has_compiled_steps:
@@ -105,7 +105,7 @@ class ExplorerEngine(Engine):
         self, request: Request, meter: Meter | None, tabled: TabledSystem | None, system: TransitionSystem | None = None
     ) -> Run:
         from conclave.checking.hints.common_mistakes import violation_hints
-        from conclave.frontend.class_body import unchecked_predicates
+        from conclave.semantics.frontend.class_body import unchecked_predicates
 
         if not request.option(CHANCES) and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
@@ -147,7 +147,7 @@ def _explore(
 ) -> Exploration:
     """Search as far as the request needs, and report each violation as soon as it is found."""
     from conclave.checking.verdicts.states import violation_verdict
-    from conclave.search.exploration import explore
+    from conclave.engines.search.exploration import explore
 
     chosen = request.selection
     has_figures = request.option(BOUNDS) or request.option(CHANCES)
@@ -177,14 +177,14 @@ def _explore(
 
 def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | None) -> Run:
     """Return the verdicts of a search that has ended: first on states, then on the state graph."""
-    from conclave.audit.by_coverage import audit_search
     from conclave.checking.hints.common_mistakes import mark_if_trivial
+    from conclave.engines.audit.by_coverage import audit_search
 
     chosen = request.selection
     is_compiled = subject_of(request.model).has_compiled_steps
     result = _state_results(exploration)
     if exploration.is_complete and tabled is not None:
-        from conclave.audit.unreached import unreached_lines
+        from conclave.engines.audit.unreached import unreached_lines
 
         if is_user_class(type(request.model)):
             result = replace(result, unreached=unreached_lines(tabled.sketch, tabled.reached))
@@ -202,7 +202,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     bounds = request.option(BOUNDS)
     chances = request.option(CHANCES)
     if chosen.temporal or bounds or chances:
-        from conclave.checking.engines.explorer.graph_analysis import analyze_graph
+        from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
 
         get_chances = _probability_query(request) if chances else None
         result = analyze_graph(exploration, result, bounds, get_chances)
@@ -230,7 +230,7 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
     if request.option(CLUSTER):
         if disk is not None:
             raise UsageError("a cluster keeps states in memory: leave --disk out")
-        from conclave.search.persistence import OnCluster
+        from conclave.engines.search.persistence import OnCluster
 
         return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
 
@@ -251,7 +251,7 @@ def _state_results(exploration: Exploration) -> Run:
         result = exploration_result(exploration)
         if not result.violated:
             return result
-        from conclave.counterexamples.minimization import minimize_counterexamples
+        from conclave.engines.counterexamples.minimization import minimize_counterexamples
 
         return minimize_counterexamples(exploration, result)
     except KeyboardInterrupt:

@@ -6,20 +6,20 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from conclave.audit.by_coverage import audit_atoms
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
 from conclave.checking.verdicts.unknown import SMALLER, stop_with_remedy
-from conclave.liveness.run_graph import RunGraph, memory_after_graph
-from conclave.runs.probabilistic_results import Unfinished
-from conclave.runs.random_loops import random_rules_in_loop
-from conclave.runs.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
-from conclave.search.exploration import Exploration, explore
+from conclave.engines.audit.by_coverage import audit_atoms
+from conclave.engines.liveness.run_graph import RunGraph, memory_after_graph
+from conclave.engines.search.exploration import Exploration, explore
+from conclave.semantics.results.probabilistic_results import Unfinished
+from conclave.semantics.results.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import random_rules_in_loop
 
 if TYPE_CHECKING:
-    from conclave.runs.probabilistic_results import Chances
+    from conclave.semantics.results.probabilistic_results import Chances
 
 
 def analyze_graph(
@@ -182,8 +182,8 @@ def _stop_before_graph(exploration: Exploration, result: Run) -> Stop | None:
 
 def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdicts: dict[str, Verdict]) -> None:
     """Add to ``verdicts`` the temporal properties that can be decided on the symmetry-reduced graph."""
-    from conclave.liveness.symmetry.quotient_graph import QuotientGraph
-    from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
+    from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
+    from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 
     try:
         runs = QuotientGraph(exploration)

@@ -10,14 +10,14 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
-from conclave.compiler.checks import may_interpret_first
-from conclave.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.language.classes.bytecode import is_user_class
-from conclave.runs.request import Request
-from conclave.runs.verdict import Run, Verdict
+from conclave.semantics.compiler.checks import may_interpret_first
+from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run, Verdict
 
 if TYPE_CHECKING:
-    from conclave.search.tabled import TabledSystem, Tabulation
+    from conclave.engines.search.tabled import TabledSystem, Tabulation
 
 PATIENCE = 9 * WORK_PER_SECOND // 2
 """The interpreter takes turns once the compiler is expected to do this much work, in all searches of one check.
@@ -57,7 +57,7 @@ def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, Tab
         budget.compiled = meter.work
         meter.on_limit = bool  # the system outlives this check
 
-    from conclave.search.tabled import NeedsCompiler
+    from conclave.engines.search.tabled import NeedsCompiler
 
     try:
         return check(request, None, native)
@@ -85,8 +85,8 @@ class _Turns:
 
     def _interpret(self, max_states: float) -> bool:
         """Take a turn. Return whether another one may help."""
-        from conclave.runs.marks import TooMuchWork
-        from conclave.search.tabled import NeedsCompiler, Tabulation
+        from conclave.engines.search.tabled import NeedsCompiler, Tabulation
+        from conclave.semantics.interpreter.marks import TooMuchWork
 
         request = self._request
         model = request.model

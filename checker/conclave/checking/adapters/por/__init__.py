@@ -1,1 +1,1 @@
-"""The engine ``por``. The package ``conclave.confluence`` proves its reduction."""
+"""The engine ``por``. The package ``conclave.engines.confluence`` proves its reduction."""

@@ -1,8 +1,8 @@
 """Finds the cycles of a reduced graph that a fair run may follow forever.
 
-An infinite run is mirrored by an infinite path of stored states (``confluence/conditions.py``), whose transitions are
-steps of that run. Eventually, the path takes only *lasting* transitions, each infinitely often, and these are strongly
-connected. Transitions that cannot be lasting are removed, as long as there are any:
+An infinite run is mirrored by an infinite path of stored states (``engines/confluence/conditions.py``), whose
+transitions are steps of that run. Eventually, the path takes only *lasting* transitions, each infinitely often, and
+these are strongly connected. Transitions that cannot be lasting are removed, as long as there are any:
 
 * a step that excuses the run if it is taken infinitely often, such as a fault;
 * a step out of a state that enables a strongly fair step, if the component never takes that. The run lags behind the
@@ -22,16 +22,16 @@ from collections.abc import Collection, Hashable, Iterator, Mapping
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.labels import choice_of
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.rules import Fairness, FairnessGroup
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.labels import choice_of
-from conclave.liveness.graph.scc import find_sccs
-from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_graph import QuotientGraph
-from conclave.runs.random_loops import chooses_at_random
-from conclave.transitions.expr import Sort, cells_in
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.traces.random_loops import chooses_at_random
+from conclave.semantics.transitions.expr import Sort, cells_in
+from conclave.semantics.transitions.system import TransitionSystem
 
 
 def rules_to_guard(system: TransitionSystem) -> frozenset[str]:

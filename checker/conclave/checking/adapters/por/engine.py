@@ -6,22 +6,22 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
+from conclave.checking.adapters.bdd.engine import has_bdd_library, require_bdd_library
+from conclave.checking.adapters.explorer.engine import NO_SYMMETRY, ExplorerEngine
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.checking.engines.bdd.engine import has_bdd_library, require_bdd_library
-from conclave.checking.engines.explorer.engine import NO_SYMMETRY, ExplorerEngine
 from conclave.checking.run_engine import check_with_open_sizes
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER, POR
-from conclave.runs.forecast import rough_growth
-from conclave.runs.progress import Progress
-from conclave.runs.request import Option, Request
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run
+from conclave.semantics.requests.forecast import rough_growth
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EXPLORER, POR
+from conclave.semantics.results.verdict import Outcome, Run
 
 if TYPE_CHECKING:
-    from conclave.transitions.system import TransitionSystem
+    from conclave.semantics.transitions.system import TransitionSystem
 
 REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced search cannot decide")
 
@@ -62,7 +62,7 @@ class PartialOrderEngine(Engine):
 
     def check(self, request: Request) -> Run:
         require_bdd_library()
-        from conclave.checking.engines.por.verdicts import ReducedCheck
+        from conclave.checking.adapters.por.verdicts import ReducedCheck
 
         is_alone = request.option(REDUCED_ONLY)
         options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}

@@ -10,11 +10,11 @@ formula and the fairness constraints have to be symmetric.
 from collections.abc import Collection
 from dataclasses import replace
 
+from conclave.engines.liveness.graph.csr import Int64Array
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.engines.search.exploration import Exploration, explore
 from conclave.language.rules import RuleKind
-from conclave.liveness.graph.csr import Int64Array
-from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
-from conclave.search.exploration import Exploration, explore
 
 _MAX_HALTS = 100_000
 _MAX_STATES = 5_000_000

@@ -11,31 +11,31 @@ from functools import cached_property, reduce
 
 import numpy as np
 
-from conclave.audit.by_coverage import audit_atoms
-from conclave.checking.engines.por.endless_runs import EndlessRuns, has_symmetric_fairness
-from conclave.checking.engines.por.steady_states import runs_from
+from conclave.checking.adapters.por.endless_runs import EndlessRuns, has_symmetric_fairness
+from conclave.checking.adapters.por.steady_states import runs_from
 from conclave.checking.verdicts.horizon import downgrade_without_progress
 from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
-from conclave.counterexamples.confirm import premise_of, reachability_goal
+from conclave.engines.audit.by_coverage import audit_atoms
+from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
+from conclave.engines.liveness.decide import find_vacuity
+from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
+from conclave.engines.liveness.graph.shortest_paths import paths_from
+from conclave.engines.liveness.graph.stuttering import idle_states
+from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
+from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.engines.search.exploration import Exploration
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, survives_prefixes
 from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.expansion import is_timed
-from conclave.liveness.decide import find_vacuity
-from conclave.liveness.graph.csr import BoolArray, Int64Array
-from conclave.liveness.graph.shortest_paths import paths_from
-from conclave.liveness.graph.stuttering import idle_states
-from conclave.liveness.graph.valuation import Valuation, initially_met_goal
-from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_graph import QuotientGraph
-from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.starved_timeouts import none_starves
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
-from conclave.search.exploration import Exploration
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.starved_timeouts import none_starves
 
 _MAX_SUSPECTS = 20
 """The runs to so many final states are tried as counterexamples."""

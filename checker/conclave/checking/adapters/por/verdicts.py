@@ -11,37 +11,37 @@ from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.waiting import iterate_in_thread
-from conclave.bdd.encoding import links_of
-from conclave.bdd.queues import INDEXING_UNSUPPORTED
-from conclave.bdd.subject import OpenLinkTerms, proof_subject
-from conclave.bdd.variables import Unsupported
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
-from conclave.confluence.abstract_steps import LENGTH_UNSUPPORTED
-from conclave.confluence.reduction import find_reduction
+from conclave.engines.bdd.encoding import links_of
+from conclave.engines.bdd.queues import INDEXING_UNSUPPORTED
+from conclave.engines.bdd.subject import OpenLinkTerms, proof_subject
+from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.confluence.abstract_steps import LENGTH_UNSUPPORTED
+from conclave.engines.confluence.reduction import find_reduction
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.search.exploration import Exploration, compile_for_search, explore
+from conclave.engines.search.search import NoConcreteRun, SearchStatus
 from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.formula import atoms_of
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.network import fifo_networks
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.engine_names import EXPLORER, POR
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.progress import Progress
-from conclave.runs.random_loops import chooses_at_random
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
-from conclave.search.exploration import Exploration, compile_for_search, explore
-from conclave.search.search import NoConcreteRun, SearchStatus
-from conclave.transitions.expr import Expr
-from conclave.transitions.state_formulas import StateFormulas
-from conclave.transitions.system import Condition, Reduction, TransitionSystem
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.engine_names import EXPLORER, POR
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import chooses_at_random
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.system import Condition, Reduction, TransitionSystem
 
 if TYPE_CHECKING:
-    from conclave.liveness.graph.csr import BoolArray
+    from conclave.engines.liveness.graph.csr import BoolArray
 
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
@@ -205,7 +205,7 @@ class ReducedCheck:
         visible, observed = self._questions(proved)
         never_eager = frozenset[str]()
         if self._request.selection.temporal:
-            from conclave.checking.engines.por.endless_runs import rules_to_guard
+            from conclave.checking.adapters.por.endless_runs import rules_to_guard
 
             self._guarded = rules_to_guard(proved)
             never_eager = self._guarded | {rule.name for rule in proved.rules if chooses_at_random(rule)}
@@ -230,7 +230,7 @@ class ReducedCheck:
 
         for temporal, formula in self._request.selection.temporal:
             from conclave.checking.verdicts.temporal import formula_errors
-            from conclave.counterexamples.confirm import premise_of
+            from conclave.engines.counterexamples.confirm import premise_of
 
             with formula_errors(temporal):
                 parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]
@@ -266,8 +266,8 @@ class ReducedCheck:
 
     def _violation(self, exploration: Exploration, k: int | None) -> Verdict:
         """Return the shortened counterexample of the k-th state property, or for None that of the model error."""
-        from conclave.search.eager_runs import with_eager_steps
-        from conclave.search.shrinking import replay_labels, shrink
+        from conclave.engines.search.eager_runs import with_eager_steps
+        from conclave.engines.search.shrinking import replay_labels, shrink
 
         search = exploration.search
         native = exploration.native
@@ -290,14 +290,14 @@ class ReducedCheck:
         return confirm_violation(builder, prop, trace)
 
     def _state_results(self, exploration: Exploration) -> Run:
-        from conclave.audit.by_coverage import audit_search
-        from conclave.audit.random_runs import RandomRunAudit
         from conclave.checking.verdicts.states import (
             inapplicable_properties,
             search_statistics,
             stop_reason,
             vacuity_reason,
         )
+        from conclave.engines.audit.by_coverage import audit_search
+        from conclave.engines.audit.random_runs import RandomRunAudit
 
         request = self._request
         search = exploration.search
@@ -379,7 +379,7 @@ class ReducedCheck:
 
     def _decide_temporal(self, exploration: Exploration, verdicts: dict[str, Verdict]) -> bool:
         """Add to ``verdicts``, and return whether a search without stubborn sets might add more."""
-        from conclave.checking.engines.por.temporal import TemporalAnalysis
+        from conclave.checking.adapters.por.temporal import TemporalAnalysis
 
         with interruptible(self._request.deadline):
             analysis = TemporalAnalysis(exploration, self._guarded, bool(_partial_states(exploration).any()))
@@ -421,7 +421,7 @@ def _partial_states(exploration: Exploration) -> BoolArray:
     """Return the mask of the states from which the search has taken only a stubborn set."""
     import numpy as np
 
-    from conclave.search.memory.state_graph import evaluate
+    from conclave.engines.search.memory.state_graph import evaluate
 
     search = exploration.search.all_in_memory
     reduction = exploration.system.reduction
@@ -435,8 +435,8 @@ def _may_ignore_steps(exploration: Exploration) -> bool:
     """Return whether partial states form a cycle, on which other processes might be put off forever."""
     import numpy as np
 
-    from conclave.liveness.graph.scc import has_cycle
-    from conclave.search.memory.state_graph import build_graph
+    from conclave.engines.liveness.graph.scc import has_cycle
+    from conclave.engines.search.memory.state_graph import build_graph
 
     request = exploration.request
     search = exploration.search.all_in_memory

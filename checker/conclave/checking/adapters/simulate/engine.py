@@ -1,7 +1,7 @@
 """The engine ``simulate``: random runs, for models too large for the other engines. It can only find violations.
 
-The walk is native code (``search/random_walk.py``). A violating run is cut at its first bad state, shrunk, and replayed
-by the reference interpreter before it is reported. ``lassos.py`` looks for the violations of LTL formulas.
+The walk is native code (``engines/search/random_walk.py``). A violating run is cut at its first bad state, shrunk, and
+replayed by the reference interpreter before it is reported. ``lassos.py`` looks for the violations of LTL formulas.
 """
 
 from __future__ import annotations
@@ -18,27 +18,27 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.search.random_walk import Walker
+from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.engine_names import SIMULATE
-from conclave.runs.progress import Progress, RateMeter
-from conclave.runs.random_loops import refutable_by_one_run
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method, belongs_to_environment
-from conclave.runs.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
-from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
-from conclave.search.random_walk import Walker
-from conclave.search.shrinking import replay_labels, shrink
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.requests.progress import Progress, RateMeter
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
+from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import refutable_by_one_run
 
 if TYPE_CHECKING:
-    from conclave.checking.engines.simulate.lassos import LassoFinder
+    from conclave.checking.adapters.simulate.lassos import LassoFinder
+    from conclave.engines.search.random_walk import Labels
     from conclave.language.model import State
-    from conclave.native.compiled import NativeSystem
-    from conclave.search.random_walk import Labels
+    from conclave.semantics.native.compiled import NativeSystem
 
 _BYTES_PER_STEP = 16
 _MAX_LASSO_STEPS = 500
@@ -188,7 +188,7 @@ def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalPrope
     if not formulas:
         return {}
 
-    from conclave.checking.engines.simulate.lassos import LassoFinder
+    from conclave.checking.adapters.simulate.lassos import LassoFinder
     from conclave.checking.verdicts.temporal import formula_errors
 
     model = native.system.model
@@ -211,8 +211,8 @@ class SimulateEngine(Engine):
         return formula is None or not is_ctl(formula)
 
     def check(self, request: Request) -> Run:
-        from conclave.compiler.compile import compile_model
-        from conclave.native.compiled import compile_native
+        from conclave.semantics.compiler.compile import compile_model
+        from conclave.semantics.native.compiled import compile_native
 
         model = request.model
         chosen = request.selection

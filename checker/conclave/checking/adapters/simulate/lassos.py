@@ -16,19 +16,19 @@ import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
-from conclave.counterexamples.confirm import Observer, confirm_lasso
+from conclave.engines.counterexamples.confirm import Observer, confirm_lasso
+from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate, starved_groups
+from conclave.engines.search.random_walk import Walker
+from conclave.engines.search.shrinking import delete_steps
 from conclave.language.formulas.formula import atoms_of
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate, starved_groups
-from conclave.runs.replay import ReplayError, replay
-from conclave.search.random_walk import Walker
-from conclave.search.shrinking import delete_steps
+from conclave.semantics.traces.replay import ReplayError, replay
 
 if TYPE_CHECKING:
     from conclave.language.formulas.formula import Formula
     from conclave.language.model import State
     from conclave.language.steps import Step
-    from conclave.native.compiled import NativeSystem
-    from conclave.runs.trace import Trace
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.traces.trace import Trace
 
 _CACHED_POSITIONS = 20_000
 _CACHED_LOOPS = 1_000

@@ -1,1 +1,1 @@
-"""The engines ``bmc``, ``pdr`` and ``induction``. The package ``conclave.smt`` asks their solvers."""
+"""The engines ``bmc``, ``pdr`` and ``induction``. The package ``conclave.engines.smt`` asks their solvers."""

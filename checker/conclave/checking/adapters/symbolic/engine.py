@@ -19,30 +19,30 @@ from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.verdicts.certificates import save_certificate, write_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
-from conclave.compiler.compile import compile_model
-from conclave.compiler.size_limits import compile_limits
+from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.language.rules import RuleKind
-from conclave.runs.engine_names import EXPLORER
-from conclave.runs.limits import Limit
-from conclave.runs.random_loops import refutable_by_one_run
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.request import Option, Request
-from conclave.runs.scope_text import Extent, Method, describe_scope
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
-from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.size_limits import compile_limits
+from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method, describe_scope
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.random_loops import refutable_by_one_run
+from conclave.semantics.traces.replay import ReplayError, replay
 
 if TYPE_CHECKING:
-    from conclave.checking.engines.symbolic.growing_counters import GrowingCounters
+    from conclave.checking.adapters.symbolic.growing_counters import GrowingCounters
+    from conclave.engines.smt.goal import SymbolicResult
+    from conclave.engines.smt.symbolic_engines import SymbolicEngines
     from conclave.language.formulas.formula import Formula
     from conclave.language.model import Model
-    from conclave.smt.goal import SymbolicResult
-    from conclave.smt.symbolic_engines import SymbolicEngines
-    from conclave.transitions.system import TransitionSystem
+    from conclave.semantics.transitions.system import TransitionSystem
 
 DEPTH = Option(
     name="depth",
@@ -100,7 +100,7 @@ class SymbolicEngine(Engine):
         return formula is None or (self.name == BOUNDED and not is_ctl(formula))
 
     def check(self, request: Request) -> Run:
-        from conclave.smt.solvers import session
+        from conclave.engines.smt.solvers import session
 
         with session(), ExitStack() as solvers:
             return self._check(request, solvers)
@@ -121,7 +121,7 @@ class SymbolicEngine(Engine):
         return [(self.name, full)]
 
     def _check(self, request: Request, solvers: ExitStack) -> Run:
-        from conclave.audit.random_runs import RandomRunAudit
+        from conclave.engines.audit.random_runs import RandomRunAudit
 
         chosen = request.selection
         certificate = request.option(CERTIFICATE)
@@ -241,21 +241,21 @@ def _schedule(
 @lru_cache(maxsize=1)
 def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
     """Return the solvers for a model. They are cached because several engines often check the same model in turn."""
-    from conclave.smt.symbolic_engines import SymbolicEngines
+    from conclave.engines.smt.symbolic_engines import SymbolicEngines
 
     return SymbolicEngines(partial(compile_model, model, list(states)))
 
 
 @lru_cache(maxsize=1)
 def _growing_counters(model: Model, states: tuple[Property, ...]) -> GrowingCounters | None:
-    from conclave.checking.engines.symbolic.growing_counters import GrowingCounters
+    from conclave.checking.adapters.symbolic.growing_counters import GrowingCounters
 
     return GrowingCounters(model, states) if model.counting else None
 
 
 def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, tuple[Limit, ...]]:
     """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
-    from conclave.smt.goal import SymbolicResult
+    from conclave.engines.smt.goal import SymbolicResult
 
     engines = query.engines
     prop = query.states[k]
@@ -320,12 +320,12 @@ def lasso_verdict(
     The formula is first checked on the states in which runs may end; then comes the search for a lasso. Raise
     ``ModelMistake`` if the formula cannot be decided.
     """
-    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+    from conclave.checking.adapters.symbolic.finite_runs import FinalStateCheck
     from conclave.checking.verdicts.temporal import confirm_violation as confirm_lasso
     from conclave.checking.verdicts.temporal import formula_errors
-    from conclave.liveness.graph.step_names import matches_step_name
-    from conclave.liveness.horizon.formulas import away_from_horizon
-    from conclave.liveness.resolve import resolve_atoms
+    from conclave.engines.liveness.graph.step_names import matches_step_name
+    from conclave.engines.liveness.horizon.formulas import away_from_horizon
+    from conclave.engines.liveness.resolve import resolve_atoms
 
     started = time.perf_counter()
     model = query.model
@@ -381,10 +381,10 @@ def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) ->
 
     If no finite run can show the formula, some run without faults must also end before the horizon.
     """
-    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck, ends_without_faults
+    from conclave.checking.adapters.symbolic.finite_runs import FinalStateCheck, ends_without_faults
+    from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
+    from conclave.engines.liveness.horizon.obligations import progress_obligations
     from conclave.language.formulas.formula import FALSE
-    from conclave.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
-    from conclave.liveness.horizon.obligations import progress_obligations
 
     if has_eventuality(formula) and not may_have_bad_prefix(~formula) and not ends_without_faults(query.model):
         goes_on = FinalStateCheck(query.engines.system, FALSE).predicate
@@ -428,14 +428,14 @@ class BoundedSearchEngine(SymbolicEngine):
 
 
 class PdrEngine(SymbolicEngine):
-    """Property-directed reachability, alternating with other methods (``smt/portfolio.py``)."""
+    """Property-directed reachability, alternating with other methods (``engines/smt/portfolio.py``)."""
 
     name = REACHABILITY
     summary = "IC3/PDR with Z3's Spacer: an invariant, or a violation"
 
 
 class InductionEngine(SymbolicEngine):
-    """k-induction, alternating with other methods (``smt/portfolio.py``); for LTL, a proof that all runs end."""
+    """k-induction, in turns with others (``engines/smt/portfolio.py``); for LTL, a proof that all runs end."""
 
     name = INDUCTION
     summary = "k-induction with the model's lemmas; liveness if all runs end"
@@ -446,7 +446,7 @@ class InductionEngine(SymbolicEngine):
         return request.selection.names - {NO_MODEL_ERROR.name}
 
     def check(self, request: Request) -> Run:
-        from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas
+        from conclave.checking.adapters.symbolic.lemma_verdicts import provable_formulas
 
         with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
@@ -457,8 +457,8 @@ class InductionEngine(SymbolicEngine):
 
     def _prove_from_lemmas(self, request: Request) -> Run:
         """Try only the proof from lemmas: ``bmc --try-proofs`` has the other methods."""
-        from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
-        from conclave.smt.lemmas.prover import OpenErrors
+        from conclave.checking.adapters.symbolic.lemma_verdicts import LemmaCheck
+        from conclave.engines.smt.lemmas.prover import OpenErrors
 
         request.report_activity("a proof from lemmas", is_promising=has_fitting_lemmas(request))
         verdicts = []
@@ -470,8 +470,8 @@ class InductionEngine(SymbolicEngine):
 
     def _check_with_runs(self, request: Request) -> Run:
         """Try the proof from lemmas, and the other methods on the state properties that it leaves."""
-        from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
-        from conclave.smt.lemmas.prover import OpenErrors
+        from conclave.checking.adapters.symbolic.lemma_verdicts import LemmaCheck
+        from conclave.engines.smt.lemmas.prover import OpenErrors
 
         chosen = request.selection
         model = request.model

@@ -14,12 +14,12 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.runs.random_states import random_initial_state
-from conclave.runs.swarm import random_run
-from conclave.transitions.state_formulas import StateFormulas
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 _RUNS = 30
 _RUN_STEPS = 500

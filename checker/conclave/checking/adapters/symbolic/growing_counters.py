@@ -9,22 +9,22 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
-from conclave.compiler.compile import compile_model
+from conclave.checking.adapters.symbolic.finite_runs import FinalStateCheck
+from conclave.engines.smt.effort import Effort
+from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
+from conclave.engines.smt.lemmas.counters import narrow_limit
+from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.data.counters import counter_minima
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.language.steps import Step
-from conclave.runs.absolute_counters import absolute_model, shift_step
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError, replay
-from conclave.runs.trace import TraceStep
-from conclave.runs.verdict import Outcome
-from conclave.smt.effort import Effort
-from conclave.smt.goal import SafetyGoal, SymbolicResult
-from conclave.smt.lemmas.counters import narrow_limit
-from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.absolute_counters import absolute_model, shift_step
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import TraceStep
 
 
 class GrowingCounters:

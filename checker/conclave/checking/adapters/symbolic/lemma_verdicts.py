@@ -1,4 +1,4 @@
-"""Verdicts from the model's lemmas and from the end of all runs; see ``smt/lemmas/claims.py``."""
+"""Verdicts from the model's lemmas and from the end of all runs; see ``engines/smt/lemmas/claims.py``."""
 
 from __future__ import annotations
 
@@ -8,32 +8,32 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.verdicts.certificates import subject_with_sizes
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import compilation_stop, stopped_by
+from conclave.engines.audit.random_runs import RandomRunAudit
+from conclave.engines.liveness.graph.step_names import matches_step_name, parse_step_names
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.smt.certificate import CertificateSubject
+from conclave.engines.smt.effort import INDUCTION
+from conclave.engines.smt.lemmas.certificate import certificate_text, verify
+from conclave.engines.smt.lemmas.claims import Claim, ProofSystem
+from conclave.engines.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors, proof_limits
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck
+from conclave.engines.smt.solvers import session
 from conclave.language.formulas.final_conditions import reachability_parts
 from conclave.language.formulas.formula import Formula, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
-from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.covering import find_gap
-from conclave.runs.property_selection import PropertySelection
-from conclave.runs.request import Request
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
-from conclave.smt.certificate import CertificateSubject
-from conclave.smt.effort import INDUCTION
-from conclave.smt.lemmas.certificate import certificate_text, verify
-from conclave.smt.lemmas.claims import Claim, ProofSystem
-from conclave.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors, proof_limits
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
-from conclave.smt.solvers import session
+from conclave.semantics.requests.property_selection import PropertySelection
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import find_gap
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 
 
 class LemmaCheck:

@@ -16,7 +16,7 @@ from itertools import pairwise
 
 import networkx
 
-from conclave.reports.graphs.small_graph import SmallGraph
+from conclave.command.reports.graphs.small_graph import SmallGraph
 
 Point = tuple[float, float]
 _DOT_TIMEOUT_SECONDS = 10.0

@@ -9,13 +9,13 @@ import networkx
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.command.reports.flow import live_leaders
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.reports.flow import live_leaders
-from conclave.runs.interpreter import Interpreter, Message
-from conclave.runs.parties import node_type
-from conclave.runs.trace_text import (
+from conclave.semantics.interpreter.interpreter import Interpreter, Message
+from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.trace_text import (
     format_content,
     format_variable,
     links_in_use,

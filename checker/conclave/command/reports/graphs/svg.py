@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from conclave.base.numerals import plural
-from conclave.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
-from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
-from conclave.reports.markup import Markup, element, svg_image
-from conclave.reports.sequence.labels import truncate
+from conclave.command.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
+from conclave.command.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
+from conclave.command.reports.markup import Markup, element, svg_image
+from conclave.command.reports.sequence.labels import truncate
 
 _MARGIN = 28.0
 _COLORS = 8

@@ -16,10 +16,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from queue import SimpleQueue
 from typing import Any
 
+from conclave.command.reports.live.session import ExplorerSession
+from conclave.command.reports.page import live_page
 from conclave.language.diagnostics.warnings import warnings_of
-from conclave.reports.live.session import ExplorerSession
-from conclave.reports.page import live_page
-from conclave.runs.subject import subject_of
+from conclave.semantics.requests.subject import subject_of
 
 HOST = "127.0.0.1"
 _MAX_REQUEST_BYTES = 1 << 20

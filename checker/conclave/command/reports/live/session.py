@@ -6,21 +6,21 @@ from operator import methodcaller
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.command.reports.evidence import trace_caption
+from conclave.command.reports.flow import message_flow, query_view
+from conclave.command.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH
+from conclave.command.reports.sequence.svg import draw_sequence
+from conclave.command.reports.state_table import StateTable
+from conclave.command.reports.timeline.page import timeline_data, timeline_table
+from conclave.command.reports.trace_data import trace_data
 from conclave.language.diagnostics.warnings import ModelWarning, warnings_of
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.reports.evidence import trace_caption
-from conclave.reports.flow import message_flow, query_view
-from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
-from conclave.reports.sequence.layout import DESKTOP_WIDTH
-from conclave.reports.sequence.svg import draw_sequence
-from conclave.reports.state_table import StateTable
-from conclave.reports.timeline.page import timeline_data, timeline_table
-from conclave.reports.trace_data import trace_data
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import describe_loop, format_position, printable, short_node_name
-from conclave.runs.verdict import Run
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import describe_loop, format_position, printable, short_node_name
 
 Predicate = Callable[[Any], Any]
 

@@ -12,16 +12,17 @@ from itertools import islice
 from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
+from conclave.command.reports.flow import live_leaders, partition_variables
+from conclave.command.reports.text import trace_text
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.model import InitialKind, Model, State
-from conclave.reports.flow import live_leaders, partition_variables
-from conclave.reports.text import trace_text
-from conclave.runs.absolute_counters import AbsoluteStepper, normalized_step_names, with_absolute_counters
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import replay, trace_step
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import (
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.absolute_counters import AbsoluteStepper, normalized_step_names, with_absolute_counters
+from conclave.semantics.traces.replay import replay, trace_step
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_send,
     format_step,
@@ -31,7 +32,6 @@ from conclave.runs.trace_text import (
     printable,
     short_node_name,
 )
-from conclave.runs.verdict import Verdict
 
 MAX_INITIAL_STATES = 500
 

@@ -1,1 +1,1 @@
-"""The output formats, one per module. ``conclave.reports.output`` defines their interface."""
+"""The output formats, one per module. ``conclave.command.reports.output`` defines their interface."""

@@ -7,9 +7,9 @@ from pathlib import Path
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
+from conclave.command.reports.output import OutputFormat, SuiteRow, blame_position, suite_warnings
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.reports.output import OutputFormat, SuiteRow, blame_position, suite_warnings
-from conclave.runs.trace_text import printable
+from conclave.semantics.traces.trace_text import printable
 
 _WORKSPACE = "GITHUB_WORKSPACE"
 _MAX_ERRORS = 10

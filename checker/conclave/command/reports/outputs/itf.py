@@ -12,15 +12,15 @@ import json
 from typing import Any
 
 from conclave.base.version import VERSION
+from conclave.command.reports.output import OutputFormat
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import State
-from conclave.reports.output import OutputFormat
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Run
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.trace import Trace
 
 _FORMAT_URL = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 _ACTION_KEY = "mbt::actionTaken"

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from conclave.reports.output import OutputFormat, SuiteRow, blame_position, group_by_model
-from conclave.runs.trace_text import printable
-from conclave.runs.verdict import Verdict
+from conclave.command.reports.output import OutputFormat, SuiteRow, blame_position, group_by_model
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.trace_text import printable
 
 if TYPE_CHECKING:
     from xml.etree import ElementTree
@@ -78,7 +78,7 @@ def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: flo
 
 
 def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
-    from conclave.reports.text import trace_text  # deferred, because every start loads this module
+    from conclave.command.reports.text import trace_text  # deferred, because every start loads this module
 
     assert row.run is not None
     position = blame_position(verdict, row.run)

@@ -3,20 +3,20 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.reports.output import OutputFormat, SuiteRow
-from conclave.runs.verdict import Run
+from conclave.command.reports.output import OutputFormat, SuiteRow
+from conclave.semantics.results.verdict import Run
 
 
 def _render_run(run: Run) -> str:
     # Every start loads this module, so the slow imports wait until they are needed.
-    from conclave.reports.run_page import run_report
+    from conclave.command.reports.run_page import run_report
 
     return run_report(run)
 
 
 def _render_suites(rows: Sequence[SuiteRow], unchecked: str) -> str:
     from conclave.checking.verdicts.simplification import simplify_traces
-    from conclave.reports.run_page import suite_report
+    from conclave.command.reports.run_page import suite_report
 
     simplified = [replace(row, run=simplify_traces(row.run)) if row.run is not None else row for row in rows]
     return suite_report(simplified, unchecked)

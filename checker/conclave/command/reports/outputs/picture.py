@@ -1,13 +1,13 @@
 """``--picture FILE``: the sequence diagram of the first counterexample, as an image."""
 
-from conclave.reports.output import OutputFormat
-from conclave.runs.verdict import Run
+from conclave.command.reports.output import OutputFormat
+from conclave.semantics.results.verdict import Run
 
 
 def _render_run(run: Run) -> str | None:
     # Every start loads this module, so the slow imports wait until they are needed.
-    from conclave.reports.evidence import trace_caption
-    from conclave.reports.sequence.svg import sequence_svg
+    from conclave.command.reports.evidence import trace_caption
+    from conclave.command.reports.sequence.svg import sequence_svg
 
     first = next(iter(run.with_traces), None)
     if first is None or first.trace is None:

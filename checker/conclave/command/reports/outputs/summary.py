@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 
 from conclave.base.numerals import plural
-from conclave.reports.output import (
+from conclave.command.reports.output import (
     OutputFormat,
     SuiteRow,
     blame_position,
@@ -13,9 +13,9 @@ from conclave.reports.output import (
     suite_summary,
     suite_warnings,
 )
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import printable
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import printable
 
 _MAX_TRACES = 20
 _MAX_TRACE_LINES = 400
@@ -59,7 +59,7 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
 
 
 def _collapsed_trace(trace: Trace) -> str:
-    from conclave.reports.text import trace_text  # deferred, because every start loads this module
+    from conclave.command.reports.text import trace_text  # deferred, because every start loads this module
 
     lines = trace_text(trace).splitlines()
     if len(lines) > _MAX_TRACE_LINES:

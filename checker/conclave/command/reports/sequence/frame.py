@@ -9,11 +9,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from conclave.reports.flow import MessageFlow, PartitionSpan
-from conclave.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
-from conclave.runs.arrows import Arrow, MessageOutcome
-from conclave.runs.trace import TraceStep
-from conclave.runs.trace_text import format_content, format_step, node_name, partition_sides, printable
+from conclave.command.reports.flow import MessageFlow, PartitionSpan
+from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.traces.trace_text import format_content, format_step, node_name, partition_sides, printable
 
 ROW_HEIGHT = 44.0
 FOLDED_ROW_HEIGHT = 15.0

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from conclave.runs.arrows import Arrow
+from conclave.semantics.traces.arrows import Arrow
 
 CHAR_WIDTH = 6.7
 """Character width in the 11-pixel monospaced font of labels."""

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import accumulate, product
 
-from conclave.reports.flow import MessageFlow, drop_idle_lanes, partition_spans, wrap_partition_labels
-from conclave.reports.sequence.frame import (
+from conclave.command.reports.flow import MessageFlow, drop_idle_lanes, partition_spans, wrap_partition_labels
+from conclave.command.reports.sequence.frame import (
     BAND_WIDTH,
     BOX_CHAR_WIDTH,
     DOT_SIZE,
@@ -23,7 +23,7 @@ from conclave.reports.sequence.frame import (
     row_height,
     step_box,
 )
-from conclave.reports.sequence.labels import (
+from conclave.command.reports.sequence.labels import (
     CHAR_WIDTH,
     LINE_HEIGHT,
     ArrowLine,
@@ -36,8 +36,8 @@ from conclave.reports.sequence.labels import (
     labels_beside,
     truncate,
 )
-from conclave.runs.arrows import Arrow, MessageOutcome
-from conclave.runs.trace_text import format_content, short_node_name
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.trace_text import format_content, short_node_name
 
 DESKTOP_WIDTH = 860.0
 """Pixels available for a diagram next to the state panel."""

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from conclave.base.numerals import plural
-from conclave.reports.flow import MessageFlow, final_statuses, message_flow
-from conclave.reports.markup import EMPTY, Markup, element, join, svg_image
-from conclave.reports.sequence.frame import (
+from conclave.command.reports.flow import MessageFlow, final_statuses, message_flow
+from conclave.command.reports.markup import EMPTY, Markup, element, join, svg_image
+from conclave.command.reports.sequence.frame import (
     BAND_WIDTH,
     BOX_CHAR_WIDTH,
     BOX_LINE_HEIGHT,
@@ -20,13 +20,13 @@ from conclave.reports.sequence.frame import (
     lane_stars,
     step_icon,
 )
-from conclave.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, ArrowLine, Label, Point, truncate
-from conclave.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
-from conclave.reports.timeline.diagram import timeline_svg
-from conclave.runs.arrows import Arrow, MessageOutcome
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import format_step
+from conclave.command.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, ArrowLine, Label, Point, truncate
+from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
+from conclave.command.reports.timeline.diagram import timeline_svg
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import format_step
 
 _HEADER_HEIGHT = 34.0
 _CORNER_RADIUS = 9.0

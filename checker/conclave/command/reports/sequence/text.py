@@ -10,7 +10,7 @@ from itertools import zip_longest
 
 from rich.cells import cell_len
 
-from conclave.reports.flow import (
+from conclave.command.reports.flow import (
     MessageFlow,
     PartitionSpan,
     describe_fold,
@@ -19,13 +19,13 @@ from conclave.reports.flow import (
     partition_spans,
     wrap_partition_labels,
 )
-from conclave.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
-from conclave.reports.text import trace_text
-from conclave.reports.timeline.diagram import timeline_diagram
-from conclave.runs.arrows import Arrow, MessageOutcome
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import describe_loop, format_content, format_step, printable, short_node_name
+from conclave.command.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
+from conclave.command.reports.text import trace_text
+from conclave.command.reports.timeline.diagram import timeline_diagram
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import describe_loop, format_content, format_step, printable, short_node_name
 
 _MIN_LANE_WIDTH = 7
 _MAX_LANE_WIDTH = 30

@@ -1,4 +1,4 @@
-/* Handles the page's requests in the browser, with the protocol that conclave/reports/live/session.py implements for the server. */
+/* Handles the page's requests in the browser, with the protocol that conclave/command/reports/live/session.py implements for the server. */
 function told(step) {
   const { one, rule, state, after, taken } = step, sent = SENT[step.k] ? SENT[step.k](state) : [];
   step.sent = sent.map(([net, source, target, packed, arrives]) => {

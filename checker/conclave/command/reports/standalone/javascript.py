@@ -12,9 +12,9 @@ from itertools import pairwise
 from conclave.base.errors import UsageError
 from conclave.language.data.types import FifoLeaf
 from conclave.language.tables import Column
-from conclave.native.guards import cheap_first, split_guard
-from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder
-from conclave.transitions.system import Instance, Predicate, TransitionSystem
+from conclave.semantics.native.guards import cheap_first, split_guard
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, postorder
+from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
 
 _INT32_LIMIT = 1 << 31
 _SAFE_INT_LIMIT = 1 << 53

@@ -1,4 +1,4 @@
-/* Diagram layout, as in reports/sequence/layout.py: lanes shrink to the available width, and rows grow until all labels fit.
+/* Diagram layout, as in command/reports/sequence/layout.py: lanes shrink to the available width, and rows grow until all labels fit.
    It is repeated here because runs that users build in the browser never reach Python. */
 const SIZES = { gutter: 58, row: 44, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
 const short = (text, most) => text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 1))}…`;

@@ -8,6 +8,9 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.command.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
+from conclave.command.reports.standalone.javascript import JavaScriptPrinter, cell_encodings
+from conclave.command.reports.state_table import StateTable, TableRow
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.data import types
 from conclave.language.data.counters import counter_types
@@ -16,13 +19,11 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
-from conclave.reports.standalone.javascript import JavaScriptPrinter, cell_encodings
-from conclave.reports.state_table import StateTable, TableRow
-from conclave.runs.executed_lines import method_source
-from conclave.runs.parties import is_party_of, is_same_party, parties, party_types
-from conclave.runs.subject import subject_of
-from conclave.runs.trace_text import (
+from conclave.semantics.interpreter.parties import is_party_of, is_same_party, parties, party_types
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Verdict
+from conclave.semantics.traces.executed_lines import method_source
+from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
     node_name,
@@ -30,8 +31,7 @@ from conclave.runs.trace_text import (
     printable,
     short_node_name,
 )
-from conclave.runs.verdict import Verdict
-from conclave.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 _ABSENT = "0"
 """Takes the place of a function that the model does not need or does not define."""

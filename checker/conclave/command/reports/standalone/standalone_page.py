@@ -10,23 +10,27 @@ from typing import Any
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.run_engine import check_with_open_sizes
-from conclave.compiler.compile import compile_model
+from conclave.command.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
+from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, resource
+from conclave.command.reports.page import client_script, live_page
+from conclave.command.reports.standalone.javascript import as_script, js_literal, packing_functions
+from conclave.command.reports.standalone.model_data import ModelData
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
-from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
-from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, resource
-from conclave.reports.page import client_script, live_page
-from conclave.reports.standalone.javascript import as_script, js_literal, packing_functions
-from conclave.reports.standalone.model_data import ModelData
-from conclave.runs.election_properties import unclaimed_properties
-from conclave.runs.property_selection import state_properties, step_and_reachability_properties, temporal_properties
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run
-from conclave.transitions.system import count_initial
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.property_selection import (
+    state_properties,
+    step_and_reachability_properties,
+    temporal_properties,
+)
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.election_properties import unclaimed_properties
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.system import count_initial
 
 MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""

@@ -3,9 +3,9 @@
 import textwrap
 from collections.abc import Iterator
 
-from conclave.reports.markup import Markup, element, svg_image
-from conclave.reports.sequence.labels import CHAR_WIDTH
-from conclave.runs.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
+from conclave.command.reports.markup import Markup, element, svg_image
+from conclave.command.reports.sequence.labels import CHAR_WIDTH
+from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
 
 _MIN_WORDS_WIDTH = 30
 _PICTURE_COLUMNS = 130

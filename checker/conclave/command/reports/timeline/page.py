@@ -4,11 +4,11 @@ import linecache
 import os
 from typing import Any
 
-from conclave.reports.markup import Markup, element, embedded_json
-from conclave.reports.page import paragraph
-from conclave.reports.timeline.diagram import arrows_of, lane_kind
-from conclave.runs.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
-from conclave.runs.trace_text import printable
+from conclave.command.reports.markup import Markup, element, embedded_json
+from conclave.command.reports.page import paragraph
+from conclave.command.reports.timeline.diagram import arrows_of, lane_kind
+from conclave.semantics.traces.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
+from conclave.semantics.traces.trace_text import printable
 
 
 def timeline_player(timeline: Timeline, data_id: str, caption: str, explorer: dict[str, Any] | None) -> Markup:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from rich.cells import cell_len
 
-from conclave.runs.timeline import LOOP_HEADING, Entry, Fold, Timeline
+from conclave.semantics.traces.timeline import LOOP_HEADING, Entry, Fold, Timeline
 
 _MIN_TEXT_WIDTH = 24
 _GAP = "  "

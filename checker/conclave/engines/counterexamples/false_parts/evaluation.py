@@ -19,11 +19,11 @@ from typing import Any, NamedTuple
 
 from conclave.base.annotations import signature_of
 from conclave.base.deadline import check_deadlines
-from conclave.counterexamples.false_parts.scope import Formatter, Scope, stored_names, text_of
-from conclave.frontend.source import mutated_names, tree_at
+from conclave.engines.counterexamples.false_parts.scope import Formatter, Scope, stored_names, text_of
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.data.values import make_live
-from conclave.runs.condition import Condition, NamedValues
+from conclave.semantics.frontend.source import mutated_names, tree_at
+from conclave.semantics.results.condition import Condition, NamedValues
 
 MAX_CASES = 4
 """If all cases of a quantifier or a loop decide it together, only the first ones are kept."""

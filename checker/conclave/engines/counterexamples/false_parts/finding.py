@@ -11,8 +11,7 @@ from types import FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
-from conclave.counterexamples.false_parts.evaluation import Conditions, Evaluator, Result
-from conclave.frontend.source import assertion_at, covers_line
+from conclave.engines.counterexamples.false_parts.evaluation import Conditions, Evaluator, Result
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -20,10 +19,11 @@ from conclave.language.diagnostics.source_positions import (
     is_environment_file,
 )
 from conclave.language.properties import Property
-from conclave.runs.step_properties import EveryStep, Refinement
-from conclave.runs.subject import subject_of
-from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Verdict
+from conclave.semantics.frontend.source import assertion_at, covers_line
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.step_properties import EveryStep, Refinement
+from conclave.semantics.traces.trace import Trace
 
 _Preparation = Callable[[], AbstractContextManager[Callable[[], object]]]
 """Returns a context with a function that executes some of the author's code again."""

@@ -10,8 +10,8 @@ from functools import lru_cache
 from types import CodeType, ModuleType
 from typing import Any
 
-from conclave.frontend.source import node_position
-from conclave.runs.condition import Condition, NamedValues
+from conclave.semantics.frontend.source import node_position
+from conclave.semantics.results.condition import Condition, NamedValues
 
 Formatter = Callable[[Any], str | None]
 """Formats a value, or returns None if it is not worth showing."""

@@ -6,17 +6,17 @@ from contextlib import suppress
 import z3
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.every_n.diagnosis.explanation import is_initial, sampled_model
-from conclave.every_n.diagnosis.facts import Fact, TooLarge, parts_of, state_of
-from conclave.every_n.diagnosis.search import Narrowing, require_state, smallest_state
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.small_instance import MAX_EXAMPLE_NODES, MIN_EXAMPLE_NODES, SmallInstance
-from conclave.every_n.termination.conditions import VerificationCondition
-from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
-from conclave.every_n.validation.formula_code import has_havoc_values
+from conclave.engines.every_n.diagnosis.explanation import is_initial, sampled_model
+from conclave.engines.every_n.diagnosis.facts import Fact, TooLarge, parts_of, state_of
+from conclave.engines.every_n.diagnosis.search import Narrowing, require_state, smallest_state
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.small_instance import MAX_EXAMPLE_NODES, MIN_EXAMPLE_NODES, SmallInstance
+from conclave.engines.every_n.termination.conditions import VerificationCondition
+from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.engines.every_n.validation.formula_code import has_havoc_values
+from conclave.engines.smt.solvers import check
 from conclave.language.model import Model, Rule
-from conclave.runs.interpreter import Interpreter
-from conclave.smt.solvers import check
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 
 def explain_end(

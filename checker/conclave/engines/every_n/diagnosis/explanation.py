@@ -9,22 +9,24 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelFault, ModelMistake, Position, UsageError
-from conclave.every_n.diagnosis.facts import Fact, InTransit, TooLarge, parts_of, state_of, term_of, values_of
-from conclave.every_n.diagnosis.features import Feature, ReachableFacts
-from conclave.every_n.diagnosis.search import Narrowing, plausible_state
-from conclave.every_n.guessing.instance import SamplingInstance
-from conclave.every_n.invariants.goals import translate_goal, translate_lemmas
-from conclave.every_n.invariants.lemma_selection import MAX_CASES
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.proof import ProofGap
-from conclave.every_n.invariants.small_instance import COUNTER_VALUES, SmallInstance
-from conclave.every_n.invariants.structures import numbers_of
-from conclave.every_n.invariants.wording import Wording
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import BOOL, N, Term
-from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
-from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
+from conclave.engines.every_n.diagnosis.facts import Fact, InTransit, TooLarge, parts_of, state_of, term_of, values_of
+from conclave.engines.every_n.diagnosis.features import Feature, ReachableFacts
+from conclave.engines.every_n.diagnosis.search import Narrowing, plausible_state
+from conclave.engines.every_n.guessing.instance import SamplingInstance
+from conclave.engines.every_n.invariants.goals import translate_goal, translate_lemmas
+from conclave.engines.every_n.invariants.lemma_selection import MAX_CASES
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.invariants.small_instance import COUNTER_VALUES, SmallInstance
+from conclave.engines.every_n.invariants.structures import numbers_of
+from conclave.engines.every_n.invariants.wording import Wording
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import BOOL, N, Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize, with_size
+from conclave.engines.smt.connectives import and_, not_, or_
+from conclave.engines.smt.solvers import check
 from conclave.language.data.lifted_bounds import LIFTED
 from conclave.language.data.sizes import resized
 from conclave.language.lemmas import lemmas_for
@@ -32,13 +34,13 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.rules import IGNORES_BOUNDS
 from conclave.language.steps import Argument, Message, Step
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.executed_lines import LineTracer
-from conclave.runs.failed_proof import FailedProof, InductionStep, Rows
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.runs.replay import rule_signature, trace_step
-from conclave.runs.trace import TraceStep
-from conclave.runs.trace_text import (
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.results.failed_proof import FailedProof, InductionStep, Rows
+from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.semantics.traces.executed_lines import LineTracer
+from conclave.semantics.traces.replay import rule_signature, trace_step
+from conclave.semantics.traces.trace import TraceStep
+from conclave.semantics.traces.trace_text import (
     budget_names,
     environment_names,
     format_content,
@@ -46,8 +48,6 @@ from conclave.runs.trace_text import (
     format_step,
     format_variable,
 )
-from conclave.smt.connectives import and_, not_, or_
-from conclave.smt.solvers import check
 
 MAX_NODES = 5
 MAX_FEATURE_SIZE = 4

@@ -11,16 +11,16 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.invariants.structures import NONE, element_type, map_entries, numbers_of
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, member_terms, set_of
-from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.invariants.structures import NONE, element_type, map_entries, numbers_of
+from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, member_terms, set_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.smt.connectives import and_
 from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
-from conclave.runs.trace_text import format_value
-from conclave.smt.connectives import and_
+from conclave.semantics.traces.trace_text import format_value
 
 MAX_COPIES = 2
 """A state has at most this many copies of a message."""

@@ -9,12 +9,12 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.compile import compile_model
-from conclave.every_n.diagnosis.facts import Entry, Fact, labels_of
-from conclave.every_n.invariants.samples import StateSample
-from conclave.every_n.invariants.structures import ValueColumn, map_entries
+from conclave.engines.every_n.diagnosis.facts import Entry, Fact, labels_of
+from conclave.engines.every_n.invariants.samples import StateSample
+from conclave.engines.every_n.invariants.structures import ValueColumn, map_entries
 from conclave.language.model import Model
-from conclave.transitions.batch import BatchEvaluator
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.transitions.batch import BatchEvaluator
 
 NEAREST_STATES = 20_000
 WALKERS = 1000

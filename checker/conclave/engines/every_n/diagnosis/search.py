@@ -10,11 +10,11 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.diagnosis.facts import Fact, Part
-from conclave.every_n.diagnosis.features import Feature, ReachableFacts
-from conclave.every_n.translation.signature import Term
-from conclave.smt.connectives import and_, not_, or_
-from conclave.smt.solvers import check
+from conclave.engines.every_n.diagnosis.facts import Fact, Part
+from conclave.engines.every_n.diagnosis.features import Feature, ReachableFacts
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.smt.connectives import and_, not_, or_
+from conclave.engines.smt.solvers import check
 
 MAX_ROUNDS = 25
 """Number of states whose features are ruled out."""

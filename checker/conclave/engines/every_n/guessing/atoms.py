@@ -6,17 +6,17 @@ from itertools import combinations, islice, permutations, product
 
 import z3
 
-from conclave.every_n.guessing.families import COMPARISONS, related_kinds
-from conclave.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
-from conclave.every_n.invariants.predicates import has_passed
-from conclave.every_n.invariants.structures import OPERATIONS
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.majorities import for_majority
-from conclave.every_n.translation.quorums import symbols_of
-from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, as_bool, member_terms
-from conclave.every_n.translation.term_views import TermView, subviews, view_of
-from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.guessing.families import COMPARISONS, related_kinds
+from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
+from conclave.engines.every_n.invariants.predicates import has_passed
+from conclave.engines.every_n.invariants.structures import OPERATIONS
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.majorities import for_majority
+from conclave.engines.every_n.translation.quorums import symbols_of
+from conclave.engines.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, as_bool, member_terms
+from conclave.engines.every_n.translation.term_views import TermView, subviews, view_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 MAX_INSTANCES = 24
 """A relation, a map or a comparison is applied to at most this many tuples of terms."""

@@ -13,18 +13,25 @@ from typing import NamedTuple
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.guessing.atoms import Atoms
-from conclave.every_n.guessing.causes import Cause
-from conclave.every_n.guessing.clauses import HittingSets, SampledRows
-from conclave.every_n.guessing.relations import relations_of
-from conclave.every_n.guessing.rows import Row, States
-from conclave.every_n.guessing.scopes import Scope, basic_scopes, evident_lemmas, scope_of, sources_of, wider_scopes
-from conclave.every_n.guessing.simulation import Sample, Simulation
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.formulas import has_quantifier
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.guessing.atoms import Atoms
+from conclave.engines.every_n.guessing.causes import Cause
+from conclave.engines.every_n.guessing.clauses import HittingSets, SampledRows
+from conclave.engines.every_n.guessing.relations import relations_of
+from conclave.engines.every_n.guessing.rows import Row, States
+from conclave.engines.every_n.guessing.scopes import (
+    Scope,
+    basic_scopes,
+    evident_lemmas,
+    scope_of,
+    sources_of,
+    wider_scopes,
+)
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.formulas import has_quantifier
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.writes import mentions
 
 LITERAL = 2
 SIDE_CONDITION = 1

@@ -4,10 +4,10 @@ from collections.abc import Callable, Sequence
 
 import z3
 
-from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.instances import Key
+from conclave.engines.every_n.translation.history import LinkHistory
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.instances import Key
 
 Cause = dict[str, set[Key]]
 """The keys of the entries, by the name of their function."""

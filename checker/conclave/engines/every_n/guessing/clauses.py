@@ -10,7 +10,7 @@ from operator import and_
 
 import numpy as np
 
-from conclave.every_n.invariants.structures import Values
+from conclave.engines.every_n.invariants.structures import Values
 
 NEAR = 12
 """Rows that differ in up to this many atoms are examined in the order of that number."""

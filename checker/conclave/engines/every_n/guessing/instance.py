@@ -7,19 +7,19 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.guessing.causes import Cause, cause_of
-from conclave.every_n.guessing.relations import relations_of
-from conclave.every_n.guessing.simulation import NUMBERS, Sample
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.small_instance import SmallInstance
-from conclave.every_n.invariants.structures import NONE, enum_index
-from conclave.every_n.translation.formulas import open_quantifier, range_of
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term, as_bool
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.validation.coded_steps import key_names
-from conclave.every_n.validation.instances import Key, Table
+from conclave.engines.every_n.guessing.causes import Cause, cause_of
+from conclave.engines.every_n.guessing.relations import relations_of
+from conclave.engines.every_n.guessing.simulation import NUMBERS, Sample
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.small_instance import SmallInstance
+from conclave.engines.every_n.invariants.structures import NONE, enum_index
+from conclave.engines.every_n.translation.formulas import open_quantifier, range_of
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term, as_bool
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.validation.coded_steps import key_names
+from conclave.engines.every_n.validation.instances import Key, Table
 
 NARROW = range(3)
 WIDE = range(-1, 4)

@@ -6,13 +6,13 @@ from itertools import compress, count, product
 
 import z3
 
-from conclave.every_n.translation.evidence import ChoiceWitness
-from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.records import constants_of, parts_of
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
-from conclave.every_n.translation.term_views import name_of, subviews
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.evidence import ChoiceWitness
+from conclave.engines.every_n.translation.history import LinkHistory
+from conclave.engines.every_n.translation.records import constants_of, parts_of
+from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
+from conclave.engines.every_n.translation.term_views import name_of, subviews
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 Typed = tuple[Term, ScalarKind]
 

@@ -8,15 +8,15 @@ from typing import Any, NamedTuple
 import numpy as np
 import z3
 
-from conclave.every_n.guessing.causes import Cause
-from conclave.every_n.guessing.scopes import Premise, Scope
-from conclave.every_n.guessing.simulation import Sample
-from conclave.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
-from conclave.every_n.translation.majorities import electorate_in, majority_body
-from conclave.every_n.translation.signature import NIL, Leaf, Term
-from conclave.every_n.translation.term_views import TermView, name_of, view_of
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.instances import Table
+from conclave.engines.every_n.guessing.causes import Cause
+from conclave.engines.every_n.guessing.scopes import Premise, Scope
+from conclave.engines.every_n.guessing.simulation import Sample
+from conclave.engines.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
+from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
+from conclave.engines.every_n.translation.signature import NIL, Leaf, Term
+from conclave.engines.every_n.translation.term_views import TermView, name_of, view_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.instances import Table
 
 MAX_ROWS = 25_000
 """If a scope has more rows, this many are chosen at random."""

@@ -20,12 +20,12 @@ from itertools import chain, combinations_with_replacement, count, permutations
 
 import z3
 
-from conclave.every_n.guessing.atoms import Atoms, Reach
-from conclave.every_n.guessing.relations import Relation, Typed
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, N, ScalarKind, Term
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.guessing.atoms import Atoms, Reach
+from conclave.engines.every_n.guessing.relations import Relation, Typed
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.history import LinkHistory
+from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, N, ScalarKind, Term
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 
 @dataclass(frozen=True, eq=False)

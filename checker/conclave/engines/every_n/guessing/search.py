@@ -9,16 +9,16 @@ from functools import cache, partial
 
 import z3
 
-from conclave.every_n.guessing.candidates import Candidates
-from conclave.every_n.guessing.instance import NARROW, WIDE, SamplingInstance, TooHard
-from conclave.every_n.guessing.relations import relations_of
-from conclave.every_n.guessing.rows import States
-from conclave.every_n.guessing.simulation import Sample, Simulation
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.proof import Proof, ProofGap, prove_first
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.guessing.candidates import Candidates
+from conclave.engines.every_n.guessing.instance import NARROW, WIDE, SamplingInstance, TooHard
+from conclave.engines.every_n.guessing.relations import relations_of
+from conclave.engines.every_n.guessing.rows import States
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_first
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 STATES = {1: 100, 2: 1000, 3: 2500, 4: 1000, 5: 600}
 """Number of sampled states, by the number of nodes."""

@@ -19,20 +19,20 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.every_n.invariants.samples import random_start
-from conclave.every_n.invariants.structures import NONE
-from conclave.every_n.translation.evidence import ChoiceWitness
-from conclave.every_n.translation.formulas import with_sizes
-from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term, members_of
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.translation.writes import Write
-from conclave.every_n.validation.coded_steps import key_names
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.formula_code import FormulaCompiler, Function
-from conclave.every_n.validation.instances import ConcreteInstance, CopyTable, Key, Subsets, Table, ValueTable
+from conclave.engines.every_n.invariants.samples import random_start
+from conclave.engines.every_n.invariants.structures import NONE
+from conclave.engines.every_n.translation.evidence import ChoiceWitness
+from conclave.engines.every_n.translation.formulas import with_sizes
+from conclave.engines.every_n.translation.history import LinkHistory
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term, members_of
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.writes import Write
+from conclave.engines.every_n.validation.coded_steps import key_names
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.formula_code import FormulaCompiler, Function
+from conclave.engines.every_n.validation.instances import ConcreteInstance, CopyTable, Key, Subsets, Table, ValueTable
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import RuleKind
 

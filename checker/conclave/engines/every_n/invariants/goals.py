@@ -11,16 +11,16 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.patterns import expand_small_quantifiers, split_equalities, with_patterns
-from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import has_quantifier, is_unsat, open_quantifier
-from conclave.every_n.translation.history import History, LinkHistory
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term
-from conclave.every_n.translation.symbolic_values import REMEDY, SELF
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.patterns import expand_small_quantifiers, split_equalities, with_patterns
+from conclave.engines.every_n.translation.evidence import PredicateFormula
+from conclave.engines.every_n.translation.formulas import has_quantifier, is_unsat, open_quantifier
+from conclave.engines.every_n.translation.history import History, LinkHistory
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.signature import ScalarKind, Term, as_term, is_term
+from conclave.engines.every_n.translation.symbolic_values import REMEDY, SELF
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 from conclave.language.diagnostics.source_positions import position_of
 
 TRIVIALITY_RLIMIT = 10_000

@@ -4,7 +4,7 @@ from itertools import product
 
 import z3
 
-from conclave.every_n.translation.signature import INT_LIMIT, NIL, N, Term
+from conclave.engines.every_n.translation.signature import INT_LIMIT, NIL, N, Term
 
 MAX_CONSTANTS = 8
 

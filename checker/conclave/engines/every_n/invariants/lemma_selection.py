@@ -13,14 +13,14 @@ from typing import NamedTuple
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.invariants.ground_terms import with_ground_terms
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
-from conclave.every_n.invariants.small_instance import SmallInstance
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.smt.connectives import and_
-from conclave.smt.solvers import check, new_context, session
+from conclave.engines.every_n.invariants.ground_terms import with_ground_terms
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.node_induction import claims_an_extreme, least_violation
+from conclave.engines.every_n.invariants.small_instance import SmallInstance
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.smt.connectives import and_
+from conclave.engines.smt.solvers import check, new_context, session
 
 SEEDS = (0, 1, 2)
 

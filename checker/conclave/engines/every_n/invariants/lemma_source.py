@@ -7,14 +7,14 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.wording import Wording, as_implication, class_and_fields
-from conclave.every_n.translation.formulas import has_quantifier
-from conclave.every_n.translation.records import RecordKind, RecordValue
-from conclave.every_n.translation.signature import Leaf, ScalarKind, Term, is_term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.wording import Wording, as_implication, class_and_fields
+from conclave.engines.every_n.translation.formulas import has_quantifier
+from conclave.engines.every_n.translation.records import RecordKind, RecordValue
+from conclave.engines.every_n.translation.signature import Leaf, ScalarKind, Term, is_term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.writes import mentions
 from conclave.language.data.domains import Record
 from conclave.language.party import OneParty
 

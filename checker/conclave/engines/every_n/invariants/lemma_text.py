@@ -7,10 +7,20 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.records import alternatives, is_object
-from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term, as_bool, cases_of, is_term
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.records import alternatives, is_object
+from conclave.engines.every_n.translation.signature import (
+    BOOL,
+    COPIES,
+    NIL,
+    Leaf,
+    ScalarKind,
+    Term,
+    as_bool,
+    cases_of,
+    is_term,
+)
 
 NO_PARTY_NAMES: Mapping[int, str] = {}
 

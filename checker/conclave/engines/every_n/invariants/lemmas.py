@@ -10,14 +10,14 @@ import z3
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.invariants.patterns import has_short_pattern, with_patterns
-from conclave.every_n.invariants.predicates import PredicateSet
-from conclave.every_n.invariants.structures import FiniteStructure
-from conclave.every_n.translation.evidence import Branch
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.signature import ScalarKind, Term
-from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.invariants.patterns import has_short_pattern, with_patterns
+from conclave.engines.every_n.invariants.predicates import PredicateSet
+from conclave.engines.every_n.invariants.structures import FiniteStructure
+from conclave.engines.every_n.translation.evidence import Branch
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.signature import ScalarKind, Term
+from conclave.engines.every_n.translation.transitions import GuardedTransition
+from conclave.engines.every_n.translation.writes import mentions
 
 Rows = NDArray[np.uint64]
 """Truth values of all predicates, one bit each, for each state and assignment of the variables."""

@@ -9,9 +9,9 @@ least k from 1 to n for which it is false.
 
 import z3
 
-from conclave.every_n.translation.formulas import outermost_quantifiers
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import N, Term
+from conclave.engines.every_n.translation.formulas import outermost_quantifiers
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.signature import N, Term
 
 _COUNT = z3.Int("nodes so far")
 _EXTREME = z3.Int("extreme so far")

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import z3
 
-from conclave.every_n.translation.formulas import conjuncts, has_quantifier, open_quantifier, subterms
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term
-from conclave.every_n.translation.term_views import subviews
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.translation.formulas import conjuncts, has_quantifier, open_quantifier, subterms
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.signature import ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.writes import mentions
 
 MAX_EXPANDED_VALUES = 3
 """Quantifiers over integer types with at least two values and at most this many are expanded."""

@@ -6,9 +6,9 @@ from itertools import chain, combinations, count, permutations, product
 
 import z3
 
-from conclave.every_n.translation.majorities import for_majority
-from conclave.every_n.translation.records import parts_of
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation.majorities import for_majority
+from conclave.engines.every_n.translation.records import parts_of
+from conclave.engines.every_n.translation.signature import (
     FALSE,
     NIL,
     TRUE,
@@ -18,8 +18,8 @@ from conclave.every_n.translation.signature import (
     as_bool,
     member_terms,
 )
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from itertools import islice, product
 
 from conclave.base.shared_work import shared_map
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma
-from conclave.every_n.invariants.small_instance import SmallInstance
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma
+from conclave.engines.every_n.invariants.small_instance import SmallInstance
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
 
 MAX_INSTANCES = 3
 """Number of instance sizes to try while the lemmas are inductive for a small instance but not for every n."""

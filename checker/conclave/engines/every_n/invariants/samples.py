@@ -14,18 +14,18 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants.structures import SampledStates, ValueColumn
-from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.invariants.structures import SampledStates, ValueColumn
+from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, resized
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import InitialKind, InitialValues, Model
 from conclave.language.rules import IGNORES_BOUNDS, RuleKind
-from conclave.runs.absolute_counters import absolute_model
-from conclave.transitions.batch import BatchEvaluator, Rows
-from conclave.transitions.system import count_initial
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.semantics.transitions.batch import BatchEvaluator, Rows
+from conclave.semantics.transitions.system import count_initial
 
 MAX_STATES = 1000
 """Approximate number of states that breadth-first search collects per instance."""

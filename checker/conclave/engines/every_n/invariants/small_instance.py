@@ -10,21 +10,21 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import GaveUp, check_deadlines
-from conclave.every_n.invariants.lemma_text import describe_state
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.structures import CounterexampleToInduction
-from conclave.every_n.translation.formulas import open_quantifier, outermost_quantifiers, range_of, subterms
-from conclave.every_n.translation.majorities import (
+from conclave.engines.every_n.invariants.lemma_text import describe_state
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.structures import CounterexampleToInduction
+from conclave.engines.every_n.translation.formulas import open_quantifier, outermost_quantifiers, range_of, subterms
+from conclave.engines.every_n.translation.majorities import (
     MAJORITY,
     electorate_in,
     finite_majorities,
     finite_majority_facts,
     majority_body,
 )
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.smt.solvers import check
 from conclave.language.party import OneParty
-from conclave.smt.solvers import check
 
 COUNTER_VALUES = 3
 """Number of values that an unbounded counter has in a small instance."""

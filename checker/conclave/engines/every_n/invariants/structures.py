@@ -9,12 +9,12 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
-from conclave.every_n.translation.formulas import range_of
-from conclave.every_n.translation.history import History
-from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, member_terms, members_of
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.formulas import range_of
+from conclave.engines.every_n.translation.history import History
+from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.signature import Leaf, N, ScalarKind, Term, member_terms, members_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 from conclave.language.data import types
 from conclave.language.data.data_types import LiteralType
 from conclave.language.data.ever_sent import SentSetType

@@ -7,14 +7,14 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.formulas import open_quantifier
-from conclave.every_n.translation.history import History
-from conclave.every_n.translation.majorities import electorate_in, majority_body
-from conclave.every_n.translation.records import RecordValue, alternatives, is_object
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, N, Term, as_bool, cases_of, is_term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.formulas import open_quantifier
+from conclave.engines.every_n.translation.history import History
+from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
+from conclave.engines.every_n.translation.records import RecordValue, alternatives, is_object
+from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, N, Term, as_bool, cases_of, is_term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
 
 _ARITHMETIC = {z3.Z3_OP_ADD: "+", z3.Z3_OP_SUB: "-", z3.Z3_OP_MUL: "*", z3.Z3_OP_IDIV: "//", z3.Z3_OP_MOD: "%"}
 _COMPARISONS = {

@@ -20,18 +20,18 @@ from typing import Self
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.goals import translate_predicate
-from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
-from conclave.every_n.invariants.patterns import with_patterns
-from conclave.every_n.termination.measures import Measure, fresh_symbols
-from conclave.every_n.translation.evidence import ChoiceWitness, PredicateFormula
-from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_unsat, subterms
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import FALSE, TRUE, Term
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.writes import mentions
-from conclave.every_n.validation.refinement import EndConditions
+from conclave.engines.every_n.invariants.goals import translate_predicate
+from conclave.engines.every_n.invariants.node_induction import claims_an_extreme, least_violation
+from conclave.engines.every_n.invariants.patterns import with_patterns
+from conclave.engines.every_n.termination.measures import Measure, fresh_symbols
+from conclave.engines.every_n.translation.evidence import ChoiceWitness, PredicateFormula
+from conclave.engines.every_n.translation.formulas import DETERMINED_PREFIX, is_unsat, subterms
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import FALSE, TRUE, Term
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.writes import mentions
+from conclave.engines.every_n.validation.refinement import EndConditions
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Atom, Formula, atom, eventually_always

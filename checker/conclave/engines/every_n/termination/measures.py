@@ -12,12 +12,12 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import ScalarKind, Term, as_bool, as_term, is_term
-from conclave.every_n.translation.symbolic_values import SELF
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules, is_built_in
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import StateVariable
+from conclave.engines.every_n.translation.formulas import subterms
+from conclave.engines.every_n.translation.signature import ScalarKind, Term, as_bool, as_term, is_term
+from conclave.engines.every_n.translation.symbolic_values import SELF
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules, is_built_in
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.vocabulary import StateVariable
 from conclave.language.classes.marks import MEASURE, mark_of, marked_names
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.faults.fault_bounds import budget_parameter

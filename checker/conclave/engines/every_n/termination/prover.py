@@ -7,33 +7,42 @@ from itertools import chain, product
 from typing import TYPE_CHECKING, cast
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.certificate import certificate_text, verify, with_limits
-from conclave.every_n.coverage import Coverage
-from conclave.every_n.diagnosis.ends import explain_end
-from conclave.every_n.diagnosis.repetition import explain_repetition
-from conclave.every_n.guessing.instance import TooHard
-from conclave.every_n.invariants.goals import description_of, history_lemma, translate_lemmas, translate_predicate
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.patterns import with_patterns
-from conclave.every_n.invariants.proof import Proof, ProofGap, prove_inductive
-from conclave.every_n.invariants.small_instance import describe_example
-from conclave.every_n.termination.conditions import (
+from conclave.engines.every_n.certificate import certificate_text, verify, with_limits
+from conclave.engines.every_n.coverage import Coverage
+from conclave.engines.every_n.diagnosis.ends import explain_end
+from conclave.engines.every_n.diagnosis.repetition import explain_repetition
+from conclave.engines.every_n.guessing.instance import TooHard
+from conclave.engines.every_n.invariants.goals import (
+    description_of,
+    history_lemma,
+    translate_lemmas,
+    translate_predicate,
+)
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.patterns import with_patterns
+from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_inductive
+from conclave.engines.every_n.invariants.small_instance import describe_example
+from conclave.engines.every_n.termination.conditions import (
     FULFILLED_INITIALLY,
     EndLemma,
     QuiescenceConditions,
     TerminationConditions,
     VerificationCondition,
 )
-from conclave.every_n.termination.guessing.ranking import NoRanking
-from conclave.every_n.termination.guessing.search import BadEnd, Guesser
-from conclave.every_n.termination.guessing.source import Methods
-from conclave.every_n.termination.measures import Measure, measures_of
-from conclave.every_n.termination.ranking_decrease import check_ranking
-from conclave.every_n.termination.stored_measures import measure_lines, read_measures
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import translate_rules, with_histories
-from conclave.every_n.validation.validator import Validator
+from conclave.engines.every_n.termination.guessing.ranking import NoRanking
+from conclave.engines.every_n.termination.guessing.search import BadEnd, Guesser
+from conclave.engines.every_n.termination.guessing.source import Methods
+from conclave.engines.every_n.termination.measures import Measure, measures_of
+from conclave.engines.every_n.termination.ranking_decrease import check_ranking
+from conclave.engines.every_n.termination.stored_measures import measure_lines, read_measures
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import translate_rules, with_histories
+from conclave.engines.every_n.validation.validator import Validator
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.smt.certificate import CertificateSubject
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.script import CertificateCheck, Refused, certificate_check
 from conclave.language.classes.binding import hiding_parameters
 from conclave.language.classes.marks import END_LEMMA
 from conclave.language.diagnostics.source_positions import position_of
@@ -42,11 +51,7 @@ from conclave.language.lemmas import lemmas_for, needs_tally
 from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.properties import LeftOut, Property, TemporalProperty
-from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit
-from conclave.smt.certificate import CertificateSubject
-from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck, Refused, certificate_check
+from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit
 from conclave.specs.election import recovery, recovery_if_runs_end
 
 if TYPE_CHECKING:

@@ -10,20 +10,20 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
-from conclave.every_n.termination.conditions import TerminationConditions
-from conclave.every_n.termination.measures import Measure
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.formula_code import Function
-from conclave.every_n.validation.instances import ConcreteInstance, Table
-from conclave.every_n.validation.sampled import SampledValidation, SamplePoint
+from conclave.engines.every_n.termination.conditions import TerminationConditions
+from conclave.engines.every_n.termination.measures import Measure
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.formula_code import Function
+from conclave.engines.every_n.validation.instances import ConcreteInstance, Table
+from conclave.engines.every_n.validation.sampled import SampledValidation, SamplePoint
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.formula import Atom
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
+from conclave.semantics.interpreter.interpreter import Interpreter
 
 MAX_NODES = 4
 """The test skips instances with more nodes."""

@@ -10,13 +10,13 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.certificate import parse_formula
-from conclave.every_n.termination.measures import Measure, primed_name
-from conclave.every_n.translation.signature import COPIES, N, ScalarKind, Term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.certificate import parse_formula
+from conclave.engines.every_n.termination.measures import Measure, primed_name
+from conclave.engines.every_n.translation.signature import COPIES, N, ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.smt.smtlib import NotSmtLib
 from conclave.language.lemmas import MeasureOptions
-from conclave.smt.smtlib import NotSmtLib
 
 _PREFIX = "; measure: "
 

@@ -13,16 +13,24 @@ import z3
 
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import objects, symbolic_values, variables
-from conclave.every_n.translation.evidence import TermWitness
-from conclave.every_n.translation.formulas import HAVOC_PREFIX
-from conclave.every_n.translation.history import history_of, link_history
-from conclave.every_n.translation.lists import reverse
-from conclave.every_n.translation.operators import as_element, equal, is_boolean, is_sequence, number, select, term
-from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
-from conclave.every_n.translation.reductions import length
-from conclave.every_n.translation.sets import as_collection
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation import objects, symbolic_values, variables
+from conclave.engines.every_n.translation.evidence import TermWitness
+from conclave.engines.every_n.translation.formulas import HAVOC_PREFIX
+from conclave.engines.every_n.translation.history import history_of, link_history
+from conclave.engines.every_n.translation.lists import reverse
+from conclave.engines.every_n.translation.operators import (
+    as_element,
+    equal,
+    is_boolean,
+    is_sequence,
+    number,
+    select,
+    term,
+)
+from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
+from conclave.engines.every_n.translation.reductions import length
+from conclave.engines.every_n.translation.sets import as_collection
+from conclave.engines.every_n.translation.signature import (
     COPIES,
     FALSE,
     NIL,
@@ -34,22 +42,28 @@ from conclave.every_n.translation.signature import (
     as_term,
     is_term,
 )
-from conclave.every_n.translation.symbolic_state import Bound, TranslatorState
-from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.tallies import CountedBy
-from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.every_n.translation.writes import LoopVariable, Write, value_after
-from conclave.frontend import core
-from conclave.frontend.library import is_tabulated
+from conclave.engines.every_n.translation.symbolic_state import Bound, TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import (
+    Closure,
+    Method,
+    Place,
+    SymbolicCollection,
+    Untranslatable,
+)
+from conclave.engines.every_n.translation.tallies import CountedBy
+from conclave.engines.every_n.translation.vocabulary import StateVariable
+from conclave.engines.every_n.translation.writes import LoopVariable, Write, value_after
 from conclave.language.data import domains
 from conclave.language.data.data_types import is_record_class
 from conclave.language.lemmas import counted, ever
 from conclave.language.model import Model
 from conclave.language.partitions import side_of
 from conclave.language.timers import count_down, runs
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.library import is_tabulated
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 MAX_UNROLLED_RANGE = 256
 """A constant range up to this length becomes a list. A longer one is quantified over."""

@@ -11,14 +11,20 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.evidence import TermWitness
-from conclave.every_n.translation.formulas import conjuncts, is_unsat, subterms
-from conclave.every_n.translation.majorities import VOTER, for_majority
-from conclave.every_n.translation.quorums import consequences, electorate_of, is_fixed, majority_within, voter_tests
-from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import COPIES, Leaf, N, Term, as_bool, is_term, member_terms
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.writes import Write, mentions, value_after
+from conclave.engines.every_n.translation.evidence import TermWitness
+from conclave.engines.every_n.translation.formulas import conjuncts, is_unsat, subterms
+from conclave.engines.every_n.translation.majorities import VOTER, for_majority
+from conclave.engines.every_n.translation.quorums import (
+    consequences,
+    electorate_of,
+    is_fixed,
+    majority_within,
+    voter_tests,
+)
+from conclave.engines.every_n.translation.records import AnyKind
+from conclave.engines.every_n.translation.signature import COPIES, Leaf, N, Term, as_bool, is_term, member_terms
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.writes import Write, mentions, value_after
 
 RLIMIT = 100_000
 """Z3's resource limit for classifying a comparison with a cardinality."""

@@ -8,11 +8,11 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.every_n.translation import signature
-from conclave.every_n.translation.kinds import bound, declared_value, exact_kind_of
-from conclave.every_n.translation.objects import from_python
-from conclave.every_n.translation.records import AnyKind, RecordKind, parts_of
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation import signature
+from conclave.engines.every_n.translation.kinds import bound, declared_value, exact_kind_of
+from conclave.engines.every_n.translation.objects import from_python
+from conclave.engines.every_n.translation.records import AnyKind, RecordKind, parts_of
+from conclave.engines.every_n.translation.signature import (
     BOOL,
     COPIES,
     NIL,
@@ -25,10 +25,10 @@ from conclave.every_n.translation.signature import (
     convert,
     is_term,
 )
-from conclave.every_n.translation.symbolic_values import REMEDY, ForEach, ListValue
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.translation.symbolic_values import REMEDY, ForEach, ListValue
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.engines.every_n.translation.writes import mentions
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain, Initial
 from conclave.language.data.sizes import (

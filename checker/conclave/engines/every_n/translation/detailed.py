@@ -9,16 +9,16 @@ from dataclasses import replace
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.history import link_history
-from conclave.every_n.translation.initial_sets import with_initial_sets
-from conclave.every_n.translation.quorums import intervals_in, symbols_of
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import Leaf, N, as_bool
-from conclave.every_n.translation.tallies import Tally, TallyUpdate, strides
-from conclave.every_n.translation.term_views import subviews
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules, translate_rules
-from conclave.every_n.translation.vocabulary import Detail
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.history import link_history
+from conclave.engines.every_n.translation.initial_sets import with_initial_sets
+from conclave.engines.every_n.translation.quorums import intervals_in, symbols_of
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import Leaf, N, as_bool
+from conclave.engines.every_n.translation.tallies import Tally, TallyUpdate, strides
+from conclave.engines.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules, translate_rules
+from conclave.engines.every_n.translation.vocabulary import Detail
 from conclave.language.model import Model
 
 _COMPARISONS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE, z3.Z3_OP_EQ)

@@ -10,7 +10,7 @@ from typing import Any
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.signature import Term
 
 DEFAULT_CAPACITY = z3.Int("room")
 """The capacity of links for which the model declares none."""

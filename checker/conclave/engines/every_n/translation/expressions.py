@@ -11,27 +11,43 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import objects, operators, symbolic_values, variables
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.frames import merge_names
-from conclave.every_n.translation.kinds import declared_value
-from conclave.every_n.translation.least import element_at
-from conclave.every_n.translation.objects import from_python
-from conclave.every_n.translation.operators import choose, is_boolean, is_concrete, is_sequence, number, term, truth
-from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
-from conclave.every_n.translation.sequences import WHAT_WORKS, is_open_sequence
-from conclave.every_n.translation.sets import record_element_kind
-from conclave.every_n.translation.signature import Term, as_bool, is_term, members_of
-from conclave.every_n.translation.symbolic_values import SELF, Closure, Image, Method, Place, Repeated, Untranslatable
-from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.frontend import core
+from conclave.engines.every_n.translation import objects, operators, symbolic_values, variables
+from conclave.engines.every_n.translation.formulas import subterms
+from conclave.engines.every_n.translation.frames import merge_names
+from conclave.engines.every_n.translation.kinds import declared_value
+from conclave.engines.every_n.translation.least import element_at
+from conclave.engines.every_n.translation.objects import from_python
+from conclave.engines.every_n.translation.operators import (
+    choose,
+    is_boolean,
+    is_concrete,
+    is_sequence,
+    number,
+    term,
+    truth,
+)
+from conclave.engines.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
+from conclave.engines.every_n.translation.sequences import WHAT_WORKS, is_open_sequence
+from conclave.engines.every_n.translation.sets import record_element_kind
+from conclave.engines.every_n.translation.signature import Term, as_bool, is_term, members_of
+from conclave.engines.every_n.translation.symbolic_values import (
+    SELF,
+    Closure,
+    Image,
+    Method,
+    Place,
+    Repeated,
+    Untranslatable,
+)
+from conclave.engines.every_n.translation.vocabulary import StateVariable
 from conclave.language.data.domains import Anything, Domain, Record
 from conclave.language.data.expressions import Expression
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 MAX_SMALL_CONSTANT = 2
 """The smallest instances already reach both outcomes of a comparison with a constant up to this value."""

@@ -5,10 +5,10 @@ from functools import lru_cache
 
 import z3
 
-from conclave.every_n.translation.signature import ScalarKind, Term
-from conclave.every_n.translation.term_views import subviews, view_of
-from conclave.smt.connectives import and_
-from conclave.smt.solvers import check
+from conclave.engines.every_n.translation.signature import ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import subviews, view_of
+from conclave.engines.smt.connectives import and_
+from conclave.engines.smt.solvers import check
 
 HAVOC_PREFIX = "any!"
 """Name prefix of havoc values: constants and functions that the formulas leave unconstrained."""

@@ -7,11 +7,11 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.operators import choose
-from conclave.every_n.translation.signature import Term, as_bool
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Untranslatable
-from conclave.frontend import core
+from conclave.engines.every_n.translation.operators import choose
+from conclave.engines.every_n.translation.signature import Term, as_bool
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import Untranslatable
+from conclave.semantics.frontend import core
 
 Names = dict[str, Any]
 """Values of local names. An untranslatable one holds a ``ModelMistake``, which is raised when it is read."""

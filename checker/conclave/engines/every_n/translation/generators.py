@@ -10,18 +10,18 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.every_n.translation.frames import poisoned
-from conclave.every_n.translation.operators import equal, term
-from conclave.every_n.translation.records import SetLiteral, parts_of, substitute
-from conclave.every_n.translation.signature import TRUE, Term, as_bool
-from conclave.every_n.translation.statements import store
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Image, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.writes import LoopVariable
-from conclave.frontend import core
+from conclave.engines.every_n.translation.frames import poisoned
+from conclave.engines.every_n.translation.operators import equal, term
+from conclave.engines.every_n.translation.records import SetLiteral, parts_of, substitute
+from conclave.engines.every_n.translation.signature import TRUE, Term, as_bool
+from conclave.engines.every_n.translation.statements import store
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import Image, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.writes import LoopVariable
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 
 @dataclass(frozen=True, eq=False)

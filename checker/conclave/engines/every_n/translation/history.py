@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 
 import z3
 
-from conclave.every_n.translation.signature import BOOL, COPIES, FALSE, NIL, TRUE, Leaf, Term, as_term
-from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.every_n.translation.writes import LoopVariable, Write, value_after
+from conclave.engines.every_n.translation.signature import BOOL, COPIES, FALSE, NIL, TRUE, Leaf, Term, as_term
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.writes import LoopVariable, Write, value_after
 
 Writes = Mapping[str, tuple[Write, ...]]
 

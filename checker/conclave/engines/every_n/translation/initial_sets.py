@@ -3,15 +3,15 @@
 from dataclasses import replace
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.kinds import declared_value
-from conclave.every_n.translation.operators import is_in
-from conclave.every_n.translation.quorums import symbols_of
-from conclave.every_n.translation.records import SetLiteral
-from conclave.every_n.translation.signature import TRUE, Leaf, N, as_term
-from conclave.every_n.translation.symbolic_values import ForEach, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.writes import LoopVariable, Write
+from conclave.engines.every_n.translation.kinds import declared_value
+from conclave.engines.every_n.translation.operators import is_in
+from conclave.engines.every_n.translation.quorums import symbols_of
+from conclave.engines.every_n.translation.records import SetLiteral
+from conclave.engines.every_n.translation.signature import TRUE, Leaf, N, as_term
+from conclave.engines.every_n.translation.symbolic_values import ForEach, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.writes import LoopVariable, Write
 
 
 def with_initial_sets(rules: TranslatedRules) -> TranslatedRules:

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import signature
-from conclave.every_n.translation.formulas import is_havoc, subterms
-from conclave.every_n.translation.operators import special_method
-from conclave.every_n.translation.records import RecordKind
-from conclave.every_n.translation.sequences import has_sequence, sequence_kind
-from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term
-from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
+from conclave.engines.every_n.translation import signature
+from conclave.engines.every_n.translation.formulas import is_havoc, subterms
+from conclave.engines.every_n.translation.operators import special_method
+from conclave.engines.every_n.translation.records import RecordKind
+from conclave.engines.every_n.translation.sequences import has_sequence, sequence_kind
+from conclave.engines.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term
+from conclave.engines.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
 from conclave.language.data import domains
 from conclave.language.data.counters import Counter
 from conclave.language.data.domains import Domain
@@ -26,7 +26,7 @@ from conclave.language.params import PerNodeParameter
 from conclave.language.timers import Ticks
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 _INSIDE = "inside a record, a message or a set"
 _OWN_VARIABLE = "give the collection a variable of its own: Map(Node, Set(...))"

@@ -11,28 +11,28 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import z3
 
-from conclave.every_n.translation.generators import (
+from conclave.engines.every_n.translation.generators import (
     Case,
     Source,
     cases_of_reduction,
     eager_argument,
 )
-from conclave.every_n.translation.operators import choose, compare_order, term
-from conclave.every_n.translation.records import substitute
-from conclave.every_n.translation.rings import lap_in
-from conclave.every_n.translation.signature import TRUE, Term, as_bool, is_term
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import (
+from conclave.engines.every_n.translation.operators import choose, compare_order, term
+from conclave.engines.every_n.translation.records import substitute
+from conclave.engines.every_n.translation.rings import lap_in
+from conclave.engines.every_n.translation.signature import TRUE, Term, as_bool, is_term
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import (
     Image,
     Sorting,
     SymbolicCollection,
     Untranslatable,
 )
-from conclave.every_n.translation.writes import LoopVariable
-from conclave.frontend import core
+from conclave.engines.every_n.translation.writes import LoopVariable
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 _MISSING = object()
 """Stands for an absent default or result. None cannot, because it is a valid default."""

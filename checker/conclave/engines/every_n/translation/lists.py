@@ -6,10 +6,10 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.records import SetLiteral
-from conclave.every_n.translation.signature import N, Term, as_term
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.records import SetLiteral
+from conclave.engines.every_n.translation.signature import N, Term, as_term
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable
 
 _REMEDY = "filter self.Node with one comprehension, and choose with min or max"
 

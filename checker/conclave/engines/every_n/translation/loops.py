@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.evidence import TermWitness
-from conclave.every_n.translation.formulas import is_unsat, subterms, symbols_in
-from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
-from conclave.every_n.translation.operators import is_concrete, is_sequence, term
-from conclave.every_n.translation.records import RecordValue, substitute
-from conclave.every_n.translation.rings import ring_distance
-from conclave.every_n.translation.sequences import merged_parts
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation.evidence import TermWitness
+from conclave.engines.every_n.translation.formulas import is_unsat, subterms, symbols_in
+from conclave.engines.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
+from conclave.engines.every_n.translation.operators import is_concrete, is_sequence, term
+from conclave.engines.every_n.translation.records import RecordValue, substitute
+from conclave.engines.every_n.translation.rings import ring_distance
+from conclave.engines.every_n.translation.sequences import merged_parts
+from conclave.engines.every_n.translation.signature import (
     COPIES,
     TRUE,
     KindMismatch,
@@ -29,10 +29,10 @@ from conclave.every_n.translation.signature import (
     as_bool,
     is_term,
 )
-from conclave.every_n.translation.statements import store
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
-from conclave.every_n.translation.writes import (
+from conclave.engines.every_n.translation.statements import store
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.writes import (
     Access,
     LoopVariable,
     Write,
@@ -40,10 +40,10 @@ from conclave.every_n.translation.writes import (
     mentions,
     value_after,
 )
-from conclave.frontend import core
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 RLIMIT = 200_000
 """Z3's resource limit for showing that iterations are independent."""

@@ -10,8 +10,8 @@ from itertools import combinations
 
 import z3
 
-from conclave.every_n.translation.signature import TRUE, N, Term
-from conclave.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.signature import TRUE, N, Term
+from conclave.engines.every_n.translation.term_views import subviews
 
 _IS_MAJORITY = z3.Function("is majority", z3.IntSort(), z3.BoolSort())
 _HAS = z3.Function("has", z3.IntSort(), z3.IntSort(), z3.BoolSort())

@@ -12,17 +12,17 @@ from typing import TYPE_CHECKING, Any, get_args
 import z3
 
 from conclave.base.annotations import signature_of
-from conclave.every_n.translation.formulas import is_unsat
-from conclave.every_n.translation.operators import is_concrete, is_sequence, select, special_method
-from conclave.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
-from conclave.every_n.translation.signature import NIL, TRUE, Term, cases_of, is_term
-from conclave.every_n.translation.symbolic_state import RLIMIT
-from conclave.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
-from conclave.frontend import core
+from conclave.engines.every_n.translation.formulas import is_unsat
+from conclave.engines.every_n.translation.operators import is_concrete, is_sequence, select, special_method
+from conclave.engines.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
+from conclave.engines.every_n.translation.signature import NIL, TRUE, Term, cases_of, is_term
+from conclave.engines.every_n.translation.symbolic_state import RLIMIT
+from conclave.engines.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
 from conclave.language.data.data_types import custom_behavior, field_defaults, field_names, is_record_class
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 MAX_CONSTANT_ITEMS = 4096
 """A longer collection in the model's module is not converted item by item."""

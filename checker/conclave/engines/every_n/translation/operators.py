@@ -12,13 +12,20 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation import records, sets, signature
-from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
-from conclave.every_n.translation.lists import joined
-from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
-from conclave.every_n.translation.rings import ring_target, wrapped
-from conclave.every_n.translation.sequences import extended, is_open_sequence, merged_parts, refuse_comparison
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation import records, sets, signature
+from conclave.engines.every_n.translation.cardinality import cardinality_of, translate_comparison
+from conclave.engines.every_n.translation.lists import joined
+from conclave.engines.every_n.translation.records import (
+    RecordValue,
+    SetLiteral,
+    alternatives,
+    as_tuple,
+    is_object,
+    parts_of,
+)
+from conclave.engines.every_n.translation.rings import ring_target, wrapped
+from conclave.engines.every_n.translation.sequences import extended, is_open_sequence, merged_parts, refuse_comparison
+from conclave.engines.every_n.translation.signature import (
     FALSE,
     NIL,
     TRUE,
@@ -32,9 +39,15 @@ from conclave.every_n.translation.signature import (
     if_then_else,
     is_term,
 )
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Image, ListValue, Quotient, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.writes import LoopVariable
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import (
+    Image,
+    ListValue,
+    Quotient,
+    SymbolicCollection,
+    Untranslatable,
+)
+from conclave.engines.every_n.translation.writes import LoopVariable
 from conclave.language.data.data_types import user_attributes
 
 _Operators = dict[str, Callable[[Any, Any], Any]]

@@ -5,11 +5,11 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.every_n.translation.formulas import is_unsat, subterms
-from conclave.every_n.translation.majorities import VOTER, Electorate, for_majority
-from conclave.every_n.translation.signature import INT_LIMIT, NIL, N, Term, as_bool
-from conclave.every_n.translation.term_views import subviews
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.formulas import is_unsat, subterms
+from conclave.engines.every_n.translation.majorities import VOTER, Electorate, for_majority
+from conclave.engines.every_n.translation.signature import INT_LIMIT, NIL, N, Term, as_bool
+from conclave.engines.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 RLIMIT = 100_000
 """Z3's resource limit for comparing two conditions."""

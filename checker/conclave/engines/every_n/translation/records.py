@@ -15,8 +15,8 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation import signature
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation import signature
+from conclave.engines.every_n.translation.signature import (
     BOOL,
     FALSE,
     TRUE,

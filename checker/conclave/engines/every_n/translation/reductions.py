@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.every_n.translation import symbolic_values
-from conclave.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
-from conclave.every_n.translation.evidence import SumWitness
-from conclave.every_n.translation.generators import (
+from conclave.engines.every_n.translation import symbolic_values
+from conclave.engines.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
+from conclave.engines.every_n.translation.evidence import SumWitness
+from conclave.engines.every_n.translation.generators import (
     Case,
     Source,
     as_generator,
@@ -22,17 +22,23 @@ from conclave.every_n.translation.generators import (
     elements_of,
     generator_scope,
 )
-from conclave.every_n.translation.least import extreme, first_yielded, sorted_by_value, sorted_list
-from conclave.every_n.translation.operators import is_boolean, number, term, truth
-from conclave.every_n.translation.records import AnyKind, SetLiteral, substitute
-from conclave.every_n.translation.sequences import has_sequence
-from conclave.every_n.translation.signature import N, ScalarKind, Term, as_bool, is_term
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable, all_of
-from conclave.frontend import core
+from conclave.engines.every_n.translation.least import extreme, first_yielded, sorted_by_value, sorted_list
+from conclave.engines.every_n.translation.operators import is_boolean, number, term, truth
+from conclave.engines.every_n.translation.records import AnyKind, SetLiteral, substitute
+from conclave.engines.every_n.translation.sequences import has_sequence
+from conclave.engines.every_n.translation.signature import N, ScalarKind, Term, as_bool, is_term
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import (
+    Image,
+    ListValue,
+    SymbolicCollection,
+    Untranslatable,
+    all_of,
+)
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 _ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...}"
 

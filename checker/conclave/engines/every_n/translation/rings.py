@@ -4,10 +4,10 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import N, Term, as_bool
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.translation.formulas import subterms
+from conclave.engines.every_n.translation.signature import N, Term, as_bool
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.writes import mentions
 
 
 def wrapped(number: Term) -> Term:

@@ -9,10 +9,10 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.records import AnyKind, RecordKind, RecordValue, SetLiteral, parts_of
-from conclave.every_n.translation.signature import BOOL, INT_LIMIT, NIL, TRUE, ScalarKind, Term, as_term
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.records import AnyKind, RecordKind, RecordValue, SetLiteral, parts_of
+from conclave.engines.every_n.translation.signature import BOOL, INT_LIMIT, NIL, TRUE, ScalarKind, Term, as_term
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 
 WHAT_WORKS = "of a sequence in a message, use only in, [0], min, max, any, all, and + with single elements"
 

@@ -7,11 +7,11 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.records import SetLiteral, parts_of
-from conclave.every_n.translation.sequences import elements, is_open_sequence
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.records import SetLiteral, parts_of
+from conclave.engines.every_n.translation.sequences import elements, is_open_sequence
+from conclave.engines.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 
 SET_OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "|": z3.Or,

@@ -18,7 +18,7 @@ from typing import Any
 
 import z3
 
-from conclave.smt.connectives import and_
+from conclave.engines.smt.connectives import and_
 
 Term = Any
 """A Z3 term or formula."""

@@ -6,17 +6,17 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.every_n.translation import variables
-from conclave.every_n.translation.frames import merge_names, poisoned
-from conclave.every_n.translation.operators import binary, is_sequence, number, term
-from conclave.every_n.translation.records import as_tuple
-from conclave.every_n.translation.sets import is_array
-from conclave.every_n.translation.signature import FALSE, as_bool
-from conclave.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
-from conclave.frontend import core
+from conclave.engines.every_n.translation import variables
+from conclave.engines.every_n.translation.frames import merge_names, poisoned
+from conclave.engines.every_n.translation.operators import binary, is_sequence, number, term
+from conclave.engines.every_n.translation.records import as_tuple
+from conclave.engines.every_n.translation.sets import is_array
+from conclave.engines.every_n.translation.signature import FALSE, as_bool
+from conclave.engines.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 
 def assign(ctx: RuleTranslator, node: core.Assign) -> None:

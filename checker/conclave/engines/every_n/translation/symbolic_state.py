@@ -8,15 +8,15 @@ from typing import Any, NamedTuple
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation import formulas
-from conclave.every_n.translation.evidence import Branch, ChoiceWitness, Meaning, Witness
-from conclave.every_n.translation.formulas import HAVOC_PREFIX, conjuncts, has_quantifier, is_unsat, subterms
-from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, ScalarKind, Term, as_bool
-from conclave.every_n.translation.symbolic_values import Untranslatable
-from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.every_n.translation.writes import Access, Keys, LoopVariable, Write, value_after
-from conclave.frontend import core
+from conclave.engines.every_n.translation import formulas
+from conclave.engines.every_n.translation.evidence import Branch, ChoiceWitness, Meaning, Witness
+from conclave.engines.every_n.translation.formulas import HAVOC_PREFIX, conjuncts, has_quantifier, is_unsat, subterms
+from conclave.engines.every_n.translation.records import AnyKind
+from conclave.engines.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, ScalarKind, Term, as_bool
+from conclave.engines.every_n.translation.symbolic_values import Untranslatable
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.writes import Access, Keys, LoopVariable, Write, value_after
+from conclave.semantics.frontend import core
 
 RLIMIT = 100_000
 """Z3's resource limit for side conditions such as range checks."""

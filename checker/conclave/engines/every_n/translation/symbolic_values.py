@@ -6,10 +6,10 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import Leaf, ScalarKind, Term, as_term
-from conclave.every_n.translation.writes import Keys, Write
-from conclave.frontend import core
+from conclave.engines.every_n.translation.records import AnyKind
+from conclave.engines.every_n.translation.signature import Leaf, ScalarKind, Term, as_term
+from conclave.engines.every_n.translation.writes import Keys, Write
+from conclave.semantics.frontend import core
 
 REMEDY = 'see "What every-n lacks" in docs/proofs.md for what to write, or check n=3 without --engine every-n'
 

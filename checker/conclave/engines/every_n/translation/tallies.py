@@ -13,10 +13,10 @@ from functools import cached_property
 
 import z3
 
-from conclave.every_n.translation.quorums import VoterTest, majority_within, thresholds
-from conclave.every_n.translation.signature import BOOL, FALSE, TRUE, Leaf, N, ScalarKind, Term
-from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.every_n.translation.writes import LoopVariable, Write, value_after
+from conclave.engines.every_n.translation.quorums import VoterTest, majority_within, thresholds
+from conclave.engines.every_n.translation.signature import BOOL, FALSE, TRUE, Leaf, N, ScalarKind, Term
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.writes import LoopVariable, Write, value_after
 
 SIZE = ScalarKind("size", z3.IntSort(), z3.IntVal(0), N + 1)
 

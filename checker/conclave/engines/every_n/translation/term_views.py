@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import z3
 
-from conclave.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.signature import Term
 
 MAX_VIEWS = 50_000
 """Views keep their terms alive, so all are forgotten when there are more than this."""

@@ -13,11 +13,16 @@ import z3
 
 from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
-from conclave.every_n.translation import formulas, majorities, signature
-from conclave.every_n.translation.calls import any_timer_runs, call_hook, decrement_timers, is_up
-from conclave.every_n.translation.declarations import UNKNOWN_START, depends_on_n, initial_value_of, vocabulary_of
-from conclave.every_n.translation.evidence import Branch, TermWitness
-from conclave.every_n.translation.formulas import (
+from conclave.engines.every_n.translation import formulas, majorities, signature
+from conclave.engines.every_n.translation.calls import any_timer_runs, call_hook, decrement_timers, is_up
+from conclave.engines.every_n.translation.declarations import (
+    UNKNOWN_START,
+    depends_on_n,
+    initial_value_of,
+    vocabulary_of,
+)
+from conclave.engines.every_n.translation.evidence import Branch, TermWitness
+from conclave.engines.every_n.translation.formulas import (
     DETERMINED_PREFIX,
     conjuncts,
     has_quantifier,
@@ -26,10 +31,10 @@ from conclave.every_n.translation.formulas import (
     subterms,
     symbols_in,
 )
-from conclave.every_n.translation.history import History, history_of
-from conclave.every_n.translation.kinds import declared_value, exact_kind_of
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import (
+from conclave.engines.every_n.translation.history import History, history_of
+from conclave.engines.every_n.translation.kinds import declared_value, exact_kind_of
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import (
     COPIES,
     FALSE,
     TRUE,
@@ -41,12 +46,13 @@ from conclave.every_n.translation.signature import (
     as_term,
     is_term,
 )
-from conclave.every_n.translation.symbolic_state import Bound
-from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
-from conclave.every_n.translation.term_views import view_of
-from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import Detail, StateVariable, Vocabulary
-from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
+from conclave.engines.every_n.translation.symbolic_state import Bound
+from conclave.engines.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
+from conclave.engines.every_n.translation.term_views import view_of
+from conclave.engines.every_n.translation.translator import RuleTranslator
+from conclave.engines.every_n.translation.vocabulary import Detail, StateVariable, Vocabulary
+from conclave.engines.every_n.translation.writes import LoopVariable, Write, mentions, value_after
+from conclave.engines.smt.connectives import and_
 from conclave.language.classes.bound_rules import RuleParameter
 from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Permutations, Uniform
@@ -56,7 +62,6 @@ from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
-from conclave.smt.connectives import and_
 
 _LANGUAGE = Path(language.__file__).parent
 _SATISFIABILITY_EFFORT = 1_000_000

@@ -15,16 +15,16 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
-from conclave.every_n.translation.frames import Frame, Iteration, Names, refusal
-from conclave.every_n.translation.lists import reverse
-from conclave.every_n.translation.objects import from_python
-from conclave.every_n.translation.operators import choose, negation, term, truth
-from conclave.every_n.translation.records import SetLiteral, as_tuple
-from conclave.every_n.translation.sets import as_collection
-from conclave.every_n.translation.signature import KindMismatch, Term, as_bool
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import (
+from conclave.engines.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
+from conclave.engines.every_n.translation.frames import Frame, Iteration, Names, refusal
+from conclave.engines.every_n.translation.lists import reverse
+from conclave.engines.every_n.translation.objects import from_python
+from conclave.engines.every_n.translation.operators import choose, negation, term, truth
+from conclave.engines.every_n.translation.records import SetLiteral, as_tuple
+from conclave.engines.every_n.translation.sets import as_collection
+from conclave.engines.every_n.translation.signature import KindMismatch, Term, as_bool
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import (
     REMEDY,
     Closure,
     ForEach,
@@ -34,12 +34,12 @@ from conclave.every_n.translation.symbolic_values import (
     SymbolicCollection,
     Untranslatable,
 )
-from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.every_n.translation.while_loops import walk_round_ring
-from conclave.frontend import core
-from conclave.frontend.binding import bind, default_of
-from conclave.frontend.lowering import lower
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.translation.while_loops import walk_round_ring
 from conclave.language.data.domains import Domain
+from conclave.semantics.frontend import core
+from conclave.semantics.frontend.binding import bind, default_of
+from conclave.semantics.frontend.lowering import lower
 
 
 class RuleTranslator(TranslatorState):

@@ -5,15 +5,24 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.cardinality import cardinality_facts, exact_copies
-from conclave.every_n.translation.evidence import DEFAULT_CAPACITY
-from conclave.every_n.translation.operators import as_element, term
-from conclave.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
-from conclave.every_n.translation.sets import as_collection, record_element_kind
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, KindMismatch, ScalarKind, Term, as_term, convert
-from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import OnLink, Place, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
+from conclave.engines.every_n.translation.cardinality import cardinality_facts, exact_copies
+from conclave.engines.every_n.translation.evidence import DEFAULT_CAPACITY
+from conclave.engines.every_n.translation.operators import as_element, term
+from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
+from conclave.engines.every_n.translation.sets import as_collection, record_element_kind
+from conclave.engines.every_n.translation.signature import (
+    COPIES,
+    FALSE,
+    TRUE,
+    KindMismatch,
+    ScalarKind,
+    Term,
+    as_term,
+    convert,
+)
+from conclave.engines.every_n.translation.symbolic_state import TranslatorState
+from conclave.engines.every_n.translation.symbolic_values import OnLink, Place, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.writes import Keys, LoopVariable, Write, value_after
 from conclave.language import coordination
 
 THROUGH_SELF = "change the variable itself: self.x[i].field = ..., self.x[i].add(...)"

@@ -9,11 +9,11 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.every_n.translation.evidence import Witness
-from conclave.every_n.translation.majorities import Electorate
-from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
-from conclave.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.evidence import Witness
+from conclave.engines.every_n.translation.majorities import Electorate
+from conclave.engines.every_n.translation.records import AnyKind
+from conclave.engines.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
+from conclave.engines.every_n.translation.term_views import subviews
 from conclave.language.data.domains import Domain, Fifo
 
 

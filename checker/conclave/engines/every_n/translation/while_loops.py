@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from conclave.every_n.translation.symbolic_values import Untranslatable
-from conclave.frontend import core
+from conclave.engines.every_n.translation.symbolic_values import Untranslatable
+from conclave.semantics.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.translator import RuleTranslator
+    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 
 def walk_round_ring(ctx: RuleTranslator, loop: core.While) -> None:

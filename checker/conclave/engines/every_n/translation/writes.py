@@ -6,9 +6,9 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_bool
-from conclave.smt.connectives import and_
+from conclave.engines.every_n.translation.formulas import subterms
+from conclave.engines.every_n.translation.signature import TRUE, Leaf, Term, as_bool
+from conclave.engines.smt.connectives import and_
 
 Keys = tuple[Term, ...]
 

@@ -5,17 +5,17 @@ from functools import cached_property, reduce
 from itertools import product
 from typing import Any, NamedTuple
 
-from conclave.compiler.packing import unpack
-from conclave.compiler.typed_values import bool_leaves
-from conclave.every_n.invariants.structures import element_type, is_enumeration
-from conclave.every_n.translation.signature import COPIES, Leaf
-from conclave.every_n.validation.compiled_instance import CompiledInstance
-from conclave.every_n.validation.errors import Inconclusive
-from conclave.every_n.validation.instances import integer_bounds, nested_types, types_of
+from conclave.engines.every_n.invariants.structures import element_type, is_enumeration
+from conclave.engines.every_n.translation.signature import COPIES, Leaf
+from conclave.engines.every_n.validation.compiled_instance import CompiledInstance
+from conclave.engines.every_n.validation.errors import Inconclusive
+from conclave.engines.every_n.validation.instances import integer_bounds, nested_types, types_of
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain, Type
-from conclave.transitions.expr import Expr
+from conclave.semantics.compiler.packing import unpack
+from conclave.semantics.compiler.typed_values import bool_leaves
+from conclave.semantics.transitions.expr import Expr
 
 Value = Any
 """An expression or, for a set, a tuple with the membership of each of ``ValueEncoder.elements``."""

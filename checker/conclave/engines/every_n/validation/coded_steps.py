@@ -10,14 +10,14 @@ from typing import Any
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.invariants.structures import NONE
-from conclave.every_n.translation.signature import Leaf, Term, as_bool
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.translation.writes import LoopVariable, Write, value_after
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.formula_code import FormulaCompiler, Function, has_havoc_values
-from conclave.every_n.validation.instances import ConcreteInstance, CopyTable, Key, Table, TooManyCases
+from conclave.engines.every_n.invariants.structures import NONE
+from conclave.engines.every_n.translation.signature import Leaf, Term, as_bool
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import GuardedTransition
+from conclave.engines.every_n.translation.writes import LoopVariable, Write, value_after
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.formula_code import FormulaCompiler, Function, has_havoc_values
+from conclave.engines.every_n.validation.instances import ConcreteInstance, CopyTable, Key, Table, TooManyCases
 
 SAMPLED_KEYS = 8
 """Number of random keys that are checked besides those that are present before or after a step."""

@@ -9,23 +9,23 @@ from typing import Any
 
 import z3
 
-from conclave.compiler.compile import compile_model
-from conclave.compiler.packing import queue_of
-from conclave.compiler.typed_values import bool_leaves
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.errors import Inconclusive
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.errors import Inconclusive
+from conclave.engines.smt.connectives import and_
+from conclave.engines.smt.numbers import Number, Term, width_of
+from conclave.engines.smt.solvers import check
+from conclave.engines.smt.state_conditions import initial_conditions, type_constraints
+from conclave.engines.smt.translate import Translator
+from conclave.engines.smt.variables import state_vector
 from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
 from conclave.language.data.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.language.model import InitialKind, InitialValues, Model
-from conclave.smt.connectives import and_
-from conclave.smt.numbers import Number, Term, width_of
-from conclave.smt.solvers import check
-from conclave.smt.state_conditions import initial_conditions, type_constraints
-from conclave.smt.translate import Translator
-from conclave.smt.variables import state_vector
-from conclave.transitions.expr import Expr, Sort, Terms, cells_in
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.packing import queue_of
+from conclave.semantics.compiler.typed_values import bool_leaves
+from conclave.semantics.transitions.expr import Expr, Sort, Terms, cells_in
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import TransitionSystem
 
 MAX_INSTANCE_SIZE = 2_000_000
 """An instance is compiled only if its number of steps times its number of cells is at most this."""

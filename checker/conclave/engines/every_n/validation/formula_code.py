@@ -13,12 +13,12 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.structures import NONE, enum_index
-from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc
-from conclave.every_n.translation.majorities import electorate_in, majority_body
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, N, Term
-from conclave.every_n.translation.term_views import TermView, name_of, subviews
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.invariants.structures import NONE, enum_index
+from conclave.engines.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc
+from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
+from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, N, Term
+from conclave.engines.every_n.translation.term_views import TermView, name_of, subviews
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 Function = Callable[..., Any]
 """Takes the tables, the values of constants, the range of each type, and an oracle for havoc values."""

@@ -9,13 +9,13 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.structures import enum_index
-from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, SumWitness, TermWitness
-from conclave.every_n.translation.formulas import is_havoc
-from conclave.every_n.translation.majorities import electorate_in, majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term
-from conclave.every_n.translation.term_views import name_of, view_of
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.engines.every_n.invariants.structures import enum_index
+from conclave.engines.every_n.translation.evidence import ChoiceWitness, Meaning, SumWitness, TermWitness
+from conclave.engines.every_n.translation.formulas import is_havoc
+from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
+from conclave.engines.every_n.translation.signature import ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import name_of, view_of
+from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 
 class NodeForm(Enum):

@@ -7,12 +7,12 @@ from itertools import combinations, product
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.translation.signature import NIL
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
-from conclave.every_n.validation.errors import Inconclusive
-from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
-from conclave.transitions.expr import Expr, Terms, TooLarge
+from conclave.engines.every_n.translation.signature import NIL
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
+from conclave.engines.every_n.validation.errors import Inconclusive
+from conclave.engines.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
+from conclave.semantics.transitions.expr import Expr, Terms, TooLarge
 
 MAX_CASES = 400_000
 """Subterms and assignments that may be evaluated to ground one formula."""

@@ -11,16 +11,23 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.samples import random_value
-from conclave.every_n.invariants.structures import COLLECTIONS, NONE, element_type, entries_of, map_entries, numbers_of
-from conclave.every_n.translation.formulas import with_sizes
-from conclave.every_n.translation.history import History, LinkHistory
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.every_n.validation.formula_code import FormulaCompiler, Function
+from conclave.engines.every_n.invariants.samples import random_value
+from conclave.engines.every_n.invariants.structures import (
+    COLLECTIONS,
+    NONE,
+    element_type,
+    entries_of,
+    map_entries,
+    numbers_of,
+)
+from conclave.engines.every_n.translation.formulas import with_sizes
+from conclave.engines.every_n.translation.history import History, LinkHistory
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import StateVariable
+from conclave.engines.every_n.validation.formula_code import FormulaCompiler, Function
 from conclave.language.data import types
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument

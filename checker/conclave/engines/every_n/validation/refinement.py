@@ -13,23 +13,23 @@ from typing import Any
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation.evidence import Branch, PredicateFormula
-from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import Leaf, Term, as_term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.validation.abstraction import AbstractedState, ValueEncoder
-from conclave.every_n.validation.coded_steps import key_names
-from conclave.every_n.validation.compiled_instance import CompiledInstance, SolverBudget
-from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
-from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.grounding import Grounding
+from conclave.engines.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.engines.every_n.translation.records import constants_of
+from conclave.engines.every_n.translation.signature import Leaf, Term, as_term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import GuardedTransition
+from conclave.engines.every_n.validation.abstraction import AbstractedState, ValueEncoder
+from conclave.engines.every_n.validation.coded_steps import key_names
+from conclave.engines.every_n.validation.compiled_instance import CompiledInstance, SolverBudget
+from conclave.engines.every_n.validation.errors import Inconclusive, TranslationMismatch
+from conclave.engines.every_n.validation.formula_graph import FormulaGraph
+from conclave.engines.every_n.validation.grounding import Grounding
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.model import Rule, RuleAction
 from conclave.language.model import State as PlainState
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Expr
-from conclave.transitions.system import Instance
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Instance
 
 WHOLE_RULE_RLIMIT = 500_000
 """Z3's budget for a rule in a single query."""

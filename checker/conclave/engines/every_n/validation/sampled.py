@@ -18,18 +18,18 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake
 from conclave.base.shared_work import shared_map
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.samples import random_value
-from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import subterms, symbols_in
-from conclave.every_n.translation.signature import COPIES, Term, as_term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.every_n.validation.coded_steps import CodedStep, PreState
-from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
-from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.every_n.validation.formula_code import FormulaCompiler, has_havoc_values
-from conclave.every_n.validation.instances import (
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.samples import random_value
+from conclave.engines.every_n.translation.evidence import PredicateFormula
+from conclave.engines.every_n.translation.formulas import subterms, symbols_in
+from conclave.engines.every_n.translation.signature import COPIES, Term, as_term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.vocabulary import StateVariable
+from conclave.engines.every_n.validation.coded_steps import CodedStep, PreState
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize, with_size
+from conclave.engines.every_n.validation.errors import TranslationMismatch
+from conclave.engines.every_n.validation.formula_code import FormulaCompiler, has_havoc_values
+from conclave.engines.every_n.validation.instances import (
     COUNTER_VALUES,
     ConcreteInstance,
     GhostState,
@@ -43,8 +43,8 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.diagnostics.source_positions import exception_position, position_of
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.steps import Step as Taken
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.traces.absolute_counters import absolute_model
 
 MAX_NODES = 4
 """Instances with up to this many nodes are always sampled."""

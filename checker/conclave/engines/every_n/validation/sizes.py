@@ -11,18 +11,18 @@ import z3
 
 from conclave import language
 from conclave.base.lazy_imports import global_value
-from conclave.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
-from conclave.every_n.translation.formulas import is_havoc, subterms
-from conclave.every_n.translation.signature import COPIES, N, Term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.compiled_instance import InstanceSize
+from conclave.engines.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
+from conclave.engines.every_n.translation.formulas import is_havoc, subterms
+from conclave.engines.every_n.translation.signature import COPIES, N, Term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize
+from conclave.engines.smt.connectives import and_
+from conclave.engines.smt.solvers import check
 from conclave.language.classes.bytecode import instructions_of
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
 from conclave.language.model import Model
-from conclave.smt.connectives import and_
-from conclave.smt.solvers import check
 
 ALWAYS_CHECKED_NODES = 3
 """All instances with up to this many nodes are validated."""

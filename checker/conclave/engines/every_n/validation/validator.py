@@ -13,18 +13,18 @@ from itertools import count
 
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.base.shared_work import shared_map
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.evidence import Branch, PredicateFormula
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
-from conclave.every_n.validation.errors import Inconclusive, NotCovered
-from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import Effort, EndConditions, RefinementChecker
-from conclave.every_n.validation.sampled import SampledValidation
-from conclave.every_n.validation.sizes import BranchSizes, first_sizes
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
+from conclave.engines.every_n.validation.errors import Inconclusive, NotCovered
+from conclave.engines.every_n.validation.formula_graph import FormulaGraph
+from conclave.engines.every_n.validation.refinement import Effort, EndConditions, RefinementChecker
+from conclave.engines.every_n.validation.sampled import SampledValidation
+from conclave.engines.every_n.validation.sizes import BranchSizes, first_sizes
 from conclave.language.model import Model
-from conclave.runs.absolute_counters import absolute_model
+from conclave.semantics.traces.absolute_counters import absolute_model
 
 RETRY_MIN_NODES = (0, 6, 9)
 """Minimum number of nodes for each attempt to enter a branch, since Z3 may suggest too few."""

@@ -11,18 +11,23 @@ from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.engines.liveness.costs.kernels_bounds import (
+    compute_scc_costs,
+    find_heavy_edge,
+    find_scc_exit,
+    run_dijkstra,
+)
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.lasso import Lasso, Path, Steps, path_along
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
+from conclave.engines.liveness.ltl.lasso_check import observe, starved_groups
+from conclave.engines.liveness.ltl.short_lassos import shortest_lasso
 from conclave.language.formulas.formula import TRUE
-from conclave.liveness.costs.kernels_bounds import compute_scc_costs, find_heavy_edge, find_scc_exit, run_dijkstra
-from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.lasso import Lasso, Path, Steps, path_along
-from conclave.liveness.graph.scc import find_sccs
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
-from conclave.liveness.ltl.lasso_check import observe, starved_groups
-from conclave.liveness.ltl.short_lassos import shortest_lasso
 
 MAX_WEIGHT = (1 << 32) - 1
 

@@ -8,7 +8,7 @@ component: the SCC of each state; negative if no run reaches the state before a 
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
 
 
 @inline

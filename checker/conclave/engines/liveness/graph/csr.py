@@ -11,8 +11,8 @@ from numpy.typing import ArrayLike, NDArray
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_csr import reverse_edges
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_csr import reverse_edges
 
 BoolArray = NDArray[np.bool_]
 Int32Array = NDArray[np.int32]

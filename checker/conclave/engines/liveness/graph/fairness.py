@@ -10,8 +10,8 @@ from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.engines.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 from conclave.language.rules import Fairness
-from conclave.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 
 
 @dataclass(frozen=True)

@@ -12,8 +12,8 @@ from numpy.typing import NDArray
 from conclave.base.annotations import own_annotations
 from conclave.base.numerals import plural
 from conclave.base.waiting import await_result, start_in_thread
-from conclave.native.kernels.kernel_language import arrays
-from conclave.native.kernels.load_kernels import load_kernels
+from conclave.semantics.native.kernels.kernel_language import arrays
+from conclave.semantics.native.kernels.load_kernels import load_kernels
 
 MIN_BYTES_FOR_THREAD = 1 << 25
 """On arguments of this size, a kernel may run long enough to delay Ctrl-C noticeably."""

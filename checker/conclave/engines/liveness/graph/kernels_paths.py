@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
 
 
 @export

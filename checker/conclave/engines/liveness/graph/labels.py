@@ -8,6 +8,10 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.step_names import parse_step_names
+from conclave.engines.liveness.horizon.sink import CutStep
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.data.counters import counter_values, counters_in, map_counters
 from conclave.language.data.types import CounterType, Plain
@@ -16,14 +20,10 @@ from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Argument
-from conclave.liveness.graph.csr import BoolArray, Int32Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.step_names import parse_step_names
-from conclave.liveness.horizon.sink import CutStep
-from conclave.runs.horizon import HORIZONS
-from conclave.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
-from conclave.transitions.substitution import substitute
-from conclave.transitions.system import LabelBlock, TransitionSystem
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
+from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.system import LabelBlock, TransitionSystem
 
 MAX_SPARSE_LABELS = 1 << 22
 """A system with more labels is renumbered densely."""

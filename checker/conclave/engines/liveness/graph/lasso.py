@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from random import Random
 
-from conclave.liveness.graph.csr import STUTTER, Graph
+from conclave.engines.liveness.graph.csr import STUTTER, Graph
 
 MAX_RANDOM_STEPS = 200
 

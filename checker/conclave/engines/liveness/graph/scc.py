@@ -4,10 +4,10 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_csr import trim_sources
-from conclave.liveness.graph.kernels_scc import tarjan
+from conclave.engines.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_csr import trim_sources
+from conclave.engines.liveness.graph.kernels_scc import tarjan
 
 
 class Sccs(NamedTuple):

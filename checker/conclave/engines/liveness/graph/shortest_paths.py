@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from conclave.liveness.graph.csr import Graph, Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_paths import search_breadth_first
+from conclave.engines.liveness.graph.csr import Graph, Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_paths import search_breadth_first
 
 
 @dataclass(frozen=True)

@@ -10,10 +10,10 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_csr import mark_idle_states
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_csr import mark_idle_states
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.engines.liveness.graph.csr import BoolArray, Graph
 from conclave.language.formulas.formula import (
     And,
     Atom,
@@ -26,7 +27,6 @@ from conclave.language.formulas.formula import (
     is_propositional,
     steps_of,
 )
-from conclave.liveness.graph.csr import BoolArray, Graph
 
 CHUNK = 1 << 20
 """Number of transitions that are evaluated in one batch."""

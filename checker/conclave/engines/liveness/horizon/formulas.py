@@ -15,7 +15,7 @@ from conclave.language.formulas.negation_normal_form import (
     NnfUntil,
     to_nnf,
 )
-from conclave.runs.horizon import HORIZON, at_horizon
+from conclave.semantics.interpreter.horizon import HORIZON, at_horizon
 
 AT_HORIZON = Atom("at the horizon", at_horizon)
 """Holds in the states in which a bound cuts off a step."""

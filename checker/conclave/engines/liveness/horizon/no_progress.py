@@ -18,15 +18,15 @@ from typing import NamedTuple
 
 import numpy as np
 
+from conclave.engines.liveness.ctl import exists_next, exists_until
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
+from conclave.engines.liveness.graph.lasso import Path, path_along
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.horizon.obligations import ProgressObligation
+from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.formulas.formula import Formula, StepAtom
 from conclave.language.rules import RuleKind
-from conclave.liveness.ctl import exists_next, exists_until
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
-from conclave.liveness.graph.lasso import Path, path_along
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.horizon.obligations import ProgressObligation
-from conclave.liveness.run_graph import RunGraph
 
 
 class AttemptMasks(NamedTuple):

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import LabelBlock, Predicate, TransitionSystem
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import LabelBlock, Predicate, TransitionSystem
 
 Evaluator = Callable[[Sequence[Predicate]], Iterator[BoolArray]]
 """Yields the value of each predicate in all states."""

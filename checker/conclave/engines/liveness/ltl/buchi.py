@@ -20,6 +20,7 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.language.formulas.formula import Atom, Formula, StepAtom
 from conclave.language.formulas.negation_normal_form import (
     NNF_TRUE,
@@ -32,7 +33,6 @@ from conclave.language.formulas.negation_normal_form import (
     NnfUntil,
     to_nnf,
 )
-from conclave.liveness.graph.scc import find_sccs
 
 MAX_STATES = 5_000
 MAX_EXPANSIONS = 1_500

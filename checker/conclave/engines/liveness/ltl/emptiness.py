@@ -16,17 +16,16 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formulas.formula import Atom
-from conclave.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_csr import SETTLED, trim_sources
-from conclave.liveness.graph.kernels_scc import classify_components
-from conclave.liveness.graph.scc import find_sccs
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl.buchi import BuchiAutomaton
-from conclave.liveness.ltl.kernels_product import (
+from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_csr import SETTLED, trim_sources
+from conclave.engines.liveness.graph.kernels_scc import classify_components
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl.buchi import BuchiAutomaton
+from conclave.engines.liveness.ltl.kernels_product import (
     BYTES_PER_VERTEX,
     EDGES,
     FULL,
@@ -34,6 +33,7 @@ from conclave.liveness.ltl.kernels_product import (
     VERTICES,
     expand_vertices,
 )
+from conclave.language.formulas.formula import Atom
 
 EMPTY = np.empty(0, np.int32)
 

@@ -8,11 +8,11 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.liveness.graph.csr import Int32Array
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_paths import copy_subgraph, walk_to_nearest
-from conclave.liveness.graph.lasso import Steps
-from conclave.liveness.ltl.emptiness import EMPTY, Arena
+from conclave.engines.liveness.graph.csr import Int32Array
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_paths import copy_subgraph, walk_to_nearest
+from conclave.engines.liveness.graph.lasso import Steps
+from conclave.engines.liveness.ltl.emptiness import EMPTY, Arena
 
 Loop = list[int]
 """A sequence of edge indices of an SCC."""

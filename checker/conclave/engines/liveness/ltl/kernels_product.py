@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Halves, Ints, Longs, export, inline
+from conclave.semantics.native.kernels.kernel_language import Halves, Ints, Longs, export, inline
 
 BYTES_PER_VERTEX = 96
 BYTES_PER_EDGE = 12

@@ -10,6 +10,10 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.graph.csr import STUTTER, Graph
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.lasso import Lasso
+from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.language.formulas.formula import (
     Always,
     And,
@@ -30,10 +34,6 @@ from conclave.language.formulas.formula import (
     steps_of,
 )
 from conclave.language.rules import Fairness
-from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.graph.valuation import Valuation
 
 
 @dataclass(frozen=True)

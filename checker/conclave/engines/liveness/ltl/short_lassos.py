@@ -5,11 +5,11 @@ from itertools import combinations, pairwise
 
 import numpy as np
 
-from conclave.liveness.graph.csr import NO_STEP, STUTTER, Int32Array, Int64Array
-from conclave.liveness.graph.lasso import Lasso, Steps, fold_lasso
-from conclave.liveness.graph.shortest_paths import PathTree
-from conclave.liveness.ltl.emptiness import Arena, FairSccs
-from conclave.liveness.ltl.fair_loops import LoopFinder
+from conclave.engines.liveness.graph.csr import NO_STEP, STUTTER, Int32Array, Int64Array
+from conclave.engines.liveness.graph.lasso import Lasso, Steps, fold_lasso
+from conclave.engines.liveness.graph.shortest_paths import PathTree
+from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs
+from conclave.engines.liveness.ltl.fair_loops import LoopFinder
 
 MAX_SCCS_TRIED = 6
 MAX_STARTS_PER_SCC = 12

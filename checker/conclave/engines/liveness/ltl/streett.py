@@ -14,6 +14,13 @@ from functools import reduce
 import numpy as np
 
 from conclave.base.numerals import plural
+from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
+from conclave.engines.liveness.graph.lasso import Lasso
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.engines.liveness.graph.valuation import Valuation, evaluate_at
+from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs, find_fair_sccs
+from conclave.engines.liveness.ltl.shapes import MAX_ACCEPTANCE_SETS
+from conclave.engines.liveness.ltl.short_lassos import chained_lasso, shortest_lasso
 from conclave.language.formulas.formula import (
     FALSE,
     TRUE,
@@ -32,13 +39,6 @@ from conclave.language.formulas.formula import (
     Or,
     is_propositional,
 )
-from conclave.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
-from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
-from conclave.liveness.graph.valuation import Valuation, evaluate_at
-from conclave.liveness.ltl.emptiness import Arena, FairSccs, find_fair_sccs
-from conclave.liveness.ltl.shapes import MAX_ACCEPTANCE_SETS
-from conclave.liveness.ltl.short_lassos import chained_lasso, shortest_lasso
 
 _BYTES_PER_EDGE = 48
 """Memory that the Streett check needs for each edge of the product."""

@@ -15,6 +15,29 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, find_vacuity
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.labels import Labels
+from conclave.engines.liveness.graph.lasso import Lasso, Steps
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs
+from conclave.engines.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph, QuotientLasso, lift_lasso
+from conclave.engines.liveness.symmetry.symmetric_fairness import (
+    AnnotatedFairSccs,
+    Permutations,
+    ThreadAnalysis,
+    invert_rows,
+)
+from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.memory.state_graph import weigh
+from conclave.engines.search.symmetry.group import GroupAction, Permutation
+from conclave.engines.search.symmetry.native_symmetry import pack_names, unpack_names
+from conclave.engines.search.symmetry.proof import SymmetryProver
+from conclave.engines.search.symmetry.quotient_search import QuotientSearch
+from conclave.engines.search.symmetry.renaming import Renaming
 from conclave.language.formulas.formula import (
     Always,
     And,
@@ -30,26 +53,8 @@ from conclave.language.formulas.formula import (
 )
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.liveness.decide import TemporalChecker, TemporalResult, find_vacuity
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.labels import Labels
-from conclave.liveness.graph.lasso import Lasso, Steps
-from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl.emptiness import Arena, FairSccs
-from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
-from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph, QuotientLasso, lift_lasso
-from conclave.liveness.symmetry.symmetric_fairness import AnnotatedFairSccs, Permutations, ThreadAnalysis, invert_rows
-from conclave.search.exploration import Exploration
-from conclave.search.memory.state_graph import weigh
-from conclave.search.symmetry.group import GroupAction, Permutation
-from conclave.search.symmetry.native_symmetry import pack_names, unpack_names
-from conclave.search.symmetry.proof import SymmetryProver
-from conclave.search.symmetry.quotient_search import QuotientSearch
-from conclave.search.symmetry.renaming import Renaming
-from conclave.transitions.expr import Terms
-from conclave.transitions.system import Predicate
+from conclave.semantics.transitions.expr import Terms
+from conclave.semantics.transitions.system import Predicate
 
 MAX_PERMUTED_NODES = 8
 """Permutations of more nodes are not tracked."""

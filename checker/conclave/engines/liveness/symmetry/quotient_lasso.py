@@ -10,23 +10,23 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import STUTTER, Graph, Int64Array
-from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.lasso import Lasso, Steps
-from conclave.liveness.graph.shortest_paths import PathTree
-from conclave.liveness.graph.stuttering import StutteringGraph
-from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
-from conclave.liveness.ltl.short_lassos import loops_in
-from conclave.liveness.symmetry.symmetric_fairness import (
+from conclave.engines.liveness.graph.csr import STUTTER, Graph, Int64Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
+from conclave.engines.liveness.graph.lasso import Lasso, Steps
+from conclave.engines.liveness.graph.shortest_paths import PathTree
+from conclave.engines.liveness.graph.stuttering import StutteringGraph
+from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
+from conclave.engines.liveness.ltl.short_lassos import loops_in
+from conclave.engines.liveness.symmetry.symmetric_fairness import (
     AnnotatedFairSccs,
     AnnotatedScc,
     ThreadAnalysis,
     invert_rows,
     unique_rows,
 )
-from conclave.search.symmetry.group import Permutation, compose, generated_group, inverse
-from conclave.search.symmetry.native_symmetry import unpack_names
-from conclave.search.symmetry.quotient_search import QuotientSearch
+from conclave.engines.search.symmetry.group import Permutation, compose, generated_group, inverse
+from conclave.engines.search.symmetry.native_symmetry import unpack_names
+from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 
 MAX_UNFOLDED_VERTICES = 2_000_000
 

@@ -28,11 +28,11 @@ from itertools import pairwise
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.scc import Sccs, find_sccs
-from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
-from conclave.search.symmetry.group import Permutation
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.scc import Sccs, find_sccs
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
+from conclave.engines.search.symmetry.group import Permutation
 
 Permutations = NDArray[np.uint8]
 """One permutation per row, which maps node k to ``row[k]``."""

@@ -10,12 +10,12 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.search.cluster.partition import PartitionReport
-from conclave.search.disk.files import RowFile, Words
-from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
-from conclave.search.memory.memory_search import SHARDS
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
+from conclave.engines.search.cluster.partition import PartitionReport
+from conclave.engines.search.disk.files import RowFile, Words
+from conclave.engines.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
+from conclave.engines.search.memory.memory_search import SHARDS
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
 
 _RESTORE_BLOCK_BYTES = 32 << 20
 

@@ -10,12 +10,12 @@ from contextlib import ExitStack, suppress
 
 from conclave.base.deadline import NoProcessor
 from conclave.base.errors import UsageError
-from conclave.search.cluster.cluster_search import ClusterSearch, WorkerLost, Workers
-from conclave.search.disk.checkpoint import Checkpoint
-from conclave.search.disk.files import RowFile
-from conclave.search.disk.level_start import LevelStart
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import SearchStatus
+from conclave.engines.search.cluster.cluster_search import ClusterSearch, WorkerLost, Workers
+from conclave.engines.search.disk.checkpoint import Checkpoint
+from conclave.engines.search.disk.files import RowFile
+from conclave.engines.search.disk.level_start import LevelStart
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.search import SearchStatus
 
 MAX_ATTEMPTS = 4
 """Restarts without an intervening save after which the search gives up."""

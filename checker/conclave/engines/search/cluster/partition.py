@@ -5,9 +5,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from conclave.native.kernels import structs
-from conclave.search.disk.files import Words
-from conclave.search.disk.level_start import (
+from conclave.engines.search.disk.files import Words
+from conclave.engines.search.disk.level_start import (
     Counts,
     LevelStart,
     RecordedState,
@@ -15,11 +14,12 @@ from conclave.search.disk.level_start import (
     recorded_state,
     violations_of,
 )
-from conclave.search.memory.allocation import reserve
-from conclave.search.memory.memory_search import MAX_QUEUE, SHARDS, MemorySearch
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint
-from conclave.search.search import SearchStatus
+from conclave.engines.search.memory.allocation import reserve
+from conclave.engines.search.memory.memory_search import MAX_QUEUE, SHARDS, MemorySearch
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels import structs
 
 TRANSITIONS_PER_EXCHANGE = 4_000_000
 """Maximum work between two exchanges: one or two seconds."""

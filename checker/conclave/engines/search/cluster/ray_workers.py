@@ -10,13 +10,13 @@ import numpy as np
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import RayCluster, describe_broken_machine, require_same_version
-from conclave.native.jit import JitModule
-from conclave.native.probes import read_records
-from conclave.search.cluster.cluster_search import WorkerLost
-from conclave.search.cluster.partition import Partition, PartitionReport
-from conclave.search.disk.files import Words
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint
+from conclave.engines.search.cluster.cluster_search import WorkerLost
+from conclave.engines.search.cluster.partition import Partition, PartitionReport
+from conclave.engines.search.disk.files import Words
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint
+from conclave.semantics.native.jit import JitModule
+from conclave.semantics.native.probes import read_records
 
 _MAX_RELAYED_FRONTIER = 20_000
 """Up to this frontier size, states are relayed through the coordinator."""

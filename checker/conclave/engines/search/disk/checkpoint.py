@@ -15,7 +15,7 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
-from conclave.search.disk.files import SUFFIX, FileStore, RowFile, load_verified
+from conclave.engines.search.disk.files import SUFFIX, FileStore, RowFile, load_verified
 
 FORMAT = 3
 _READABLE_FORMATS = (2, FORMAT)
@@ -32,7 +32,7 @@ _COPY_SECONDS = 0.05
 _CHANGED = "of the model as it was: its source, or Conclave, has changed since"
 
 Identity = dict[str, Any]
-"""Describes and identifies a search: see ``search/checkpoint_upgrade.py``."""
+"""Describes and identifies a search: see ``engines/search/checkpoint_upgrade.py``."""
 
 
 def read_identity(directory: Path) -> Identity:

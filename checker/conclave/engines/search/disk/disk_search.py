@@ -18,17 +18,17 @@ from typing import Any
 import numpy as np
 
 from conclave.base.thresholds import threshold
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.native.kernels.structs import LANES
-from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
-from conclave.search.disk.kernels_disk import BATCH, DiskControl
-from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
-from conclave.search.disk.sorted_files import Candidates, VisitedFile, merge_files
-from conclave.search.memory.checks import FirstViolations, PropertyChecks
-from conclave.search.memory.memory_search import SLEEP_SETS_AFTER
-from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, LabelKinds
-from conclave.search.search import SearchStatus
+from conclave.engines.search.disk.files import FileStore, RowFile, Words, rows_per_block
+from conclave.engines.search.disk.kernels_disk import BATCH, DiskControl
+from conclave.engines.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
+from conclave.engines.search.disk.sorted_files import Candidates, VisitedFile, merge_files
+from conclave.engines.search.memory.checks import FirstViolations, PropertyChecks
+from conclave.engines.search.memory.memory_search import SLEEP_SETS_AFTER
+from conclave.engines.search.memory.search_problem import SearchProblem
+from conclave.engines.search.memory.sleep_sets import Footprint, LabelKinds
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from conclave.semantics.native.kernels.structs import LANES
 
 MAX_FILES = 24
 """Number of spilled or visited files that triggers a merge."""

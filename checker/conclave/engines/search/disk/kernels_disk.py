@@ -9,12 +9,30 @@ or 0 in an empty row. The high half is the sleep set, the union over all steps t
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct, Structs
-from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, Words, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import call_step, folded_multiply, load, prefetch, store
-from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, MAX_GROUPS, QUIESCENT, TERMINAL, Checks, Violations
-from conclave.search.memory.kernels_check import check_state
-from conclave.search.memory.kernels_query import copy_words, same_words
+from conclave.engines.search.memory.kernels_check import check_state
+from conclave.engines.search.memory.kernels_query import copy_words, same_words
+from conclave.semantics.native.kernels.fields import Struct, Structs
+from conclave.semantics.native.kernels.kernel_language import (
+    Bytes,
+    Halves,
+    Longs,
+    Word,
+    Words,
+    export,
+    inline,
+    kernel,
+    outline,
+)
+from conclave.semantics.native.kernels.kernel_machine import call_step, folded_multiply, load, prefetch, store
+from conclave.semantics.native.kernels.structs import (
+    EVERY_STATE,
+    GROUP_BITS,
+    MAX_GROUPS,
+    QUIESCENT,
+    TERMINAL,
+    Checks,
+    Violations,
+)
 
 
 class DiskControl(Struct):

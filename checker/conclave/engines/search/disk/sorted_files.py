@@ -6,10 +6,10 @@ from contextlib import ExitStack
 
 import numpy as np
 
-from conclave.native.kernels.load_kernels import Kernels
-from conclave.search.disk.files import RowFile, Words
-from conclave.search.disk.kernels_disk import DiskControl
-from conclave.search.memory.allocation import reserve
+from conclave.engines.search.disk.files import RowFile, Words
+from conclave.engines.search.disk.kernels_disk import DiskControl
+from conclave.engines.search.memory.allocation import reserve
+from conclave.semantics.native.kernels.load_kernels import Kernels
 
 MIN_BUFFER_ROWS = 64
 

@@ -7,8 +7,8 @@ from numpy.typing import NDArray
 
 from conclave.language.model import Rule
 from conclave.language.properties import Scope, is_checked_if_enabled
-from conclave.native.kernels import structs
-from conclave.native.kernels.structs import PER_CHECK
+from conclave.semantics.native.kernels import structs
+from conclave.semantics.native.kernels.structs import PER_CHECK
 
 
 def situations(rules: Sequence[Rule]) -> NDArray[np.uint8]:

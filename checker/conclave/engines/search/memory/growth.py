@@ -14,11 +14,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import uninterrupted
-from conclave.native.kernels import structs
-from conclave.search.memory.allocation import reserve, trim
-from conclave.search.memory.shard import MAX_SHARD_STATES, bucket_bytes, max_capacity
-from conclave.search.memory.tree import GROWTH, CompressionTree
-from conclave.search.memory.tree_shape import (
+from conclave.engines.search.memory.allocation import reserve, trim
+from conclave.engines.search.memory.shard import MAX_SHARD_STATES, bucket_bytes, max_capacity
+from conclave.engines.search.memory.tree import GROWTH, CompressionTree
+from conclave.engines.search.memory.tree_shape import (
     ROOT_BITS,
     TreeSample,
     TreeShape,
@@ -27,9 +26,10 @@ from conclave.search.memory.tree_shape import (
     estimate_cost,
     nibbles_of_root,
 )
+from conclave.semantics.native.kernels import structs
 
 if TYPE_CHECKING:
-    from conclave.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.memory_search import MemorySearch
 
 MIN_CAPACITY = 1 << 13
 FAST_GROWTH_UNTIL = 1 << 14

@@ -2,30 +2,8 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Structs
-from conclave.native.kernels.kernel_language import Longs, Word, export, inline, kernel
-from conclave.native.kernels.kernel_machine import (
-    call_step,
-    compare_eight_masked,
-    copy_eight,
-    load,
-    load_unaligned,
-    store,
-)
-from conclave.native.kernels.structs import (
-    BATCH,
-    ID_BLOCK,
-    LANES,
-    LOOKUPS,
-    NEEDS_CHECK_BIT,
-    BitMove,
-    Control,
-    Scratch,
-    SuccessorRecord,
-    Tree,
-)
-from conclave.search.memory.kernels_rows import hash_of_word, lacks_capacity
-from conclave.search.memory.kernels_tree import (
+from conclave.engines.search.memory.kernels_rows import hash_of_word, lacks_capacity
+from conclave.engines.search.memory.kernels_tree import (
     changed_leaves,
     compress_unrelated,
     decompress,
@@ -40,6 +18,28 @@ from conclave.search.memory.kernels_tree import (
     row_ids_of,
     store_root,
     unpack_roots,
+)
+from conclave.semantics.native.kernels.fields import Structs
+from conclave.semantics.native.kernels.kernel_language import Longs, Word, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_machine import (
+    call_step,
+    compare_eight_masked,
+    copy_eight,
+    load,
+    load_unaligned,
+    store,
+)
+from conclave.semantics.native.kernels.structs import (
+    BATCH,
+    ID_BLOCK,
+    LANES,
+    LOOKUPS,
+    NEEDS_CHECK_BIT,
+    BitMove,
+    Control,
+    Scratch,
+    SuccessorRecord,
+    Tree,
 )
 
 _LOW = 0xFFFFFFFF

@@ -7,8 +7,10 @@ of the hash of its root, so the roots suffice to rebuild the table, as is necess
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Word, Words, export, inline, kernel
-from conclave.native.kernels.kernel_machine import (
+from conclave.engines.search.memory.kernels_rows import hash_of_word
+from conclave.engines.search.memory.kernels_tree import root_at, root_position
+from conclave.semantics.native.kernels.kernel_language import Word, Words, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_machine import (
     folded_multiply,
     load_half,
     match_bytes,
@@ -18,9 +20,7 @@ from conclave.native.kernels.kernel_machine import (
     store_half,
     trailing_zeros,
 )
-from conclave.native.kernels.structs import BATCH, CACHE_LINE, Control, Shard
-from conclave.search.memory.kernels_rows import hash_of_word
-from conclave.search.memory.kernels_tree import root_at, root_position
+from conclave.semantics.native.kernels.structs import BATCH, CACHE_LINE, Control, Shard
 
 _MIX = 0xD6E8FEB86659FD93
 

@@ -1,15 +1,15 @@
 """Checks the properties of a state, and records the first violation of each.
 
-``native/predicates.py`` generates the check function for each model. One call evaluates one *part* of the properties
-and returns a bit for each violated one.
+``semantics/native/predicates.py`` generates the check function for each model. One call evaluates one *part* of the
+properties and returns a bit for each violated one.
 """
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Structs
-from conclave.native.kernels.kernel_language import kernel
-from conclave.native.kernels.kernel_machine import call_check, trailing_zeros
-from conclave.native.kernels.structs import Checks, Violations
+from conclave.semantics.native.kernels.fields import Structs
+from conclave.semantics.native.kernels.kernel_language import kernel
+from conclave.semantics.native.kernels.kernel_machine import call_check, trailing_zeros
+from conclave.semantics.native.kernels.structs import Checks, Violations
 
 
 @kernel

@@ -6,10 +6,10 @@ target partition. A cache of recently sent states suppresses most duplicates.
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Longs, Word, Words, export, inline, kernel
-from conclave.native.kernels.kernel_machine import folded_multiply, load, prefetch, store
-from conclave.native.kernels.structs import Control, Shard
-from conclave.search.memory.kernels_query import copy_words, same_words
+from conclave.engines.search.memory.kernels_query import copy_words, same_words
+from conclave.semantics.native.kernels.kernel_language import Longs, Word, Words, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_machine import folded_multiply, load, prefetch, store
+from conclave.semantics.native.kernels.structs import Control, Shard
 
 _ODD = 0x9E3779B97F4A7C15
 _FACTOR = 0xD6E8FEB86659FD93

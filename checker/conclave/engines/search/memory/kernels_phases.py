@@ -6,9 +6,25 @@ the same invariants as its parent, which is shallower, so it cannot be the first
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Word, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import call_check, load, load_unaligned, prefetch, store_unaligned
-from conclave.native.kernels.structs import (
+from conclave.engines.search.memory.kernels_batch import (
+    batch_headroom,
+    batch_state,
+    compress_batch,
+    load_batch,
+    make_batch,
+    sleep_set_address,
+    sleep_set_at,
+    successor_bytes,
+)
+from conclave.engines.search.memory.kernels_buckets import bucket_of, find_state, insert, key_of, prefetch_root
+from conclave.engines.search.memory.kernels_check import check_state
+from conclave.engines.search.memory.kernels_partitions import route_successors
+from conclave.engines.search.memory.kernels_query import log_labels, log_owners
+from conclave.engines.search.memory.kernels_rows import lacks_capacity
+from conclave.engines.search.memory.kernels_tree import compress_unrelated, owner_shard, record_at, store_root
+from conclave.semantics.native.kernels.kernel_language import Word, export, inline, kernel, outline
+from conclave.semantics.native.kernels.kernel_machine import call_check, load, load_unaligned, prefetch, store_unaligned
+from conclave.semantics.native.kernels.structs import (
     ABSORBED,
     BATCH,
     EVERY_STATE,
@@ -27,22 +43,6 @@ from conclave.native.kernels.structs import (
     Shard,
     SuccessorRecord,
 )
-from conclave.search.memory.kernels_batch import (
-    batch_headroom,
-    batch_state,
-    compress_batch,
-    load_batch,
-    make_batch,
-    sleep_set_address,
-    sleep_set_at,
-    successor_bytes,
-)
-from conclave.search.memory.kernels_buckets import bucket_of, find_state, insert, key_of, prefetch_root
-from conclave.search.memory.kernels_check import check_state
-from conclave.search.memory.kernels_partitions import route_successors
-from conclave.search.memory.kernels_query import log_labels, log_owners
-from conclave.search.memory.kernels_rows import lacks_capacity
-from conclave.search.memory.kernels_tree import compress_unrelated, owner_shard, record_at, store_root
 
 BUCKET_PREFETCH = 24  # prefetch distances, in queue entries
 ROOT_PREFETCH = 12

@@ -7,9 +7,29 @@ in the lowest bits. The ID is filled in at the end of the round, from the queue 
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import call_check, call_step, load, prefetch, store, store_byte
-from conclave.native.kernels.structs import (
+from conclave.engines.search.memory.kernels_batch import (
+    batch_headroom,
+    batch_state,
+    compress_batch,
+    load_batch,
+    make_batch,
+    successor_bytes,
+)
+from conclave.engines.search.memory.kernels_buckets import bucket_of, find_state, key_of, prefetch_root
+from conclave.engines.search.memory.kernels_rows import lacks_capacity
+from conclave.engines.search.memory.kernels_tree import owner_shard
+from conclave.semantics.native.kernels.kernel_language import (
+    Halves,
+    Longs,
+    Word,
+    Words,
+    export,
+    inline,
+    kernel,
+    outline,
+)
+from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, load, prefetch, store, store_byte
+from conclave.semantics.native.kernels.structs import (
     BATCH,
     MAX_SHARDS,
     Control,
@@ -19,17 +39,6 @@ from conclave.native.kernels.structs import (
     Shard,
     SuccessorRecord,
 )
-from conclave.search.memory.kernels_batch import (
-    batch_headroom,
-    batch_state,
-    compress_batch,
-    load_batch,
-    make_batch,
-    successor_bytes,
-)
-from conclave.search.memory.kernels_buckets import bucket_of, find_state, key_of, prefetch_root
-from conclave.search.memory.kernels_rows import lacks_capacity
-from conclave.search.memory.kernels_tree import owner_shard
 
 _SHARD_BITS = MAX_SHARDS.bit_length() - 1
 _LOW = 0xFFFFFFFF

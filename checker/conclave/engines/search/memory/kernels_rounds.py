@@ -7,9 +7,17 @@ the speed of the threads. A barrier separates the phases, and the last thread to
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Word, address_of, export, kernel
-from conclave.native.kernels.kernel_machine import call_plain, fetch_add, load_acquire, spin_hint, store_release
-from conclave.native.kernels.structs import (
+from conclave.engines.search.memory.kernels_phases import absorb, expand
+from conclave.engines.search.memory.kernels_query import log_targets
+from conclave.semantics.native.kernels.kernel_language import Word, address_of, export, kernel
+from conclave.semantics.native.kernels.kernel_machine import (
+    call_plain,
+    fetch_add,
+    load_acquire,
+    spin_hint,
+    store_release,
+)
+from conclave.semantics.native.kernels.structs import (
     ABORTED,
     ABSORB,
     ALL_VIOLATED,
@@ -26,8 +34,6 @@ from conclave.native.kernels.structs import (
     Control,
     Shard,
 )
-from conclave.search.memory.kernels_phases import absorb, expand
-from conclave.search.memory.kernels_query import log_targets
 
 ROUND_SHIFT = 5  # per round, a shard generates about (states >> ROUND_SHIFT) successors
 

@@ -12,9 +12,9 @@ be unused.
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Structs
-from conclave.native.kernels.kernel_language import Word, address_of, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import (
+from conclave.semantics.native.kernels.fields import Structs
+from conclave.semantics.native.kernels.kernel_language import Word, address_of, export, inline, kernel, outline
+from conclave.semantics.native.kernels.kernel_machine import (
     claim_half,
     compare_eight,
     fetch_add,
@@ -29,7 +29,7 @@ from conclave.native.kernels.kernel_machine import (
     store_byte,
     store_half,
 )
-from conclave.native.kernels.structs import ID_BLOCK, IdRange, Tree, TreeNode
+from conclave.semantics.native.kernels.structs import ID_BLOCK, IdRange, Tree, TreeNode
 
 ID_BLOCKS_FROM = 1 << 12  # row count from which IDs are reserved in blocks
 PREFETCH_DISTANCE = 16  # in entries, while a table is rehashed

@@ -13,21 +13,7 @@ leaves.
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Structs
-from conclave.native.kernels.kernel_language import Longs, Word, inline, kernel
-from conclave.native.kernels.kernel_machine import (
-    compare_eight,
-    copy_masked,
-    load,
-    load_byte,
-    load_unaligned,
-    prefetch,
-    store,
-    store_unaligned,
-    trailing_zeros,
-)
-from conclave.native.kernels.structs import IdRange, Lookup, Scratch, SuccessorRecord, Tree, TreeNode
-from conclave.search.memory.kernels_rows import (
+from conclave.engines.search.memory.kernels_rows import (
     children_at,
     hash_of_word,
     hash_of_words,
@@ -39,6 +25,20 @@ from conclave.search.memory.kernels_rows import (
     prefetch_row,
     row_address,
 )
+from conclave.semantics.native.kernels.fields import Structs
+from conclave.semantics.native.kernels.kernel_language import Longs, Word, inline, kernel
+from conclave.semantics.native.kernels.kernel_machine import (
+    compare_eight,
+    copy_masked,
+    load,
+    load_byte,
+    load_unaligned,
+    prefetch,
+    store,
+    store_unaligned,
+    trailing_zeros,
+)
+from conclave.semantics.native.kernels.structs import IdRange, Lookup, Scratch, SuccessorRecord, Tree, TreeNode
 
 
 @inline

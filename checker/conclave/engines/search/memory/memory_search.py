@@ -16,12 +16,10 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
 from conclave.base.thresholds import threshold
-from conclave.native.kernels import structs
-from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
-from conclave.search.memory.allocation import release, reserve
-from conclave.search.memory.checks import PropertyChecks
-from conclave.search.memory.growth import Maintenance, ensure_capacity, rehash, reshape, run_to_end
-from conclave.search.memory.shard import (
+from conclave.engines.search.memory.allocation import release, reserve
+from conclave.engines.search.memory.checks import PropertyChecks
+from conclave.engines.search.memory.growth import Maintenance, ensure_capacity, rehash, reshape, run_to_end
+from conclave.engines.search.memory.shard import (
     MAX_SHARD_STATES,
     Buckets,
     EdgeLog,
@@ -30,15 +28,17 @@ from conclave.search.memory.shard import (
     Shard,
     scratch_bytes,
 )
-from conclave.search.memory.sleep_sets import LabelKinds
-from conclave.search.memory.thread_pool import ThreadPool
-from conclave.search.memory.tree import CompressionTree
-from conclave.search.memory.tree_shape import MAX_TUNED_NODES, PLANNED_GROWTH, default_shape
-from conclave.search.search import Search, SearchStatus
+from conclave.engines.search.memory.sleep_sets import LabelKinds
+from conclave.engines.search.memory.thread_pool import ThreadPool
+from conclave.engines.search.memory.tree import CompressionTree
+from conclave.engines.search.memory.tree_shape import MAX_TUNED_NODES, PLANNED_GROWTH, default_shape
+from conclave.engines.search.search import Search, SearchStatus
+from conclave.semantics.native.kernels import structs
+from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 
 if TYPE_CHECKING:
-    from conclave.search.memory.search_problem import SearchProblem
-    from conclave.search.memory.sleep_sets import Footprint
+    from conclave.engines.search.memory.search_problem import SearchProblem
+    from conclave.engines.search.memory.sleep_sets import Footprint
 
 SHARDS = 8
 """Number of hash partitions, a power of two. It is fixed, so that results do not depend on the thread count."""
@@ -106,7 +106,7 @@ class MemorySearch(Search):
         threads: int | None = None,
         footprints: Callable[[], Sequence[Footprint]] | None = None,
     ) -> None:
-        from conclave.native.kernels.load_kernels import load_kernels
+        from conclave.semantics.native.kernels.load_kernels import load_kernels
 
         self.kernels = load_kernels()
         self.words = words = problem.words

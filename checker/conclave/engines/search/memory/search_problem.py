@@ -11,8 +11,8 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.search.memory.memory_search import MemorySearch
-    from conclave.search.memory.sleep_sets import Footprint
+    from conclave.engines.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.sleep_sets import Footprint
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,7 @@ class SearchProblem:
         for_graph: bool = False,
     ) -> MemorySearch:
         """Start an in-memory search, which logs its transitions if ``for_graph``. Raises ``MemoryError``."""
-        from conclave.search.memory.memory_search import MemorySearch
+        from conclave.engines.search.memory.memory_search import MemorySearch
 
         search = MemorySearch(self, memory, decided_after, threads, footprints)
         if for_graph:

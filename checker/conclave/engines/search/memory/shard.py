@@ -10,10 +10,10 @@ from collections.abc import Sequence
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.native.kernels import structs
-from conclave.search.memory.allocation import DENSE_FROM, HUGE_PAGE, reserve, reserve_words
-from conclave.search.memory.checks import FirstViolations
-from conclave.search.memory.sleep_sets import MAX_SKIP_BYTES
+from conclave.engines.search.memory.allocation import DENSE_FROM, HUGE_PAGE, reserve, reserve_words
+from conclave.engines.search.memory.checks import FirstViolations
+from conclave.engines.search.memory.sleep_sets import MAX_SKIP_BYTES
+from conclave.semantics.native.kernels import structs
 
 _PADDING = 16
 """Elements after the last root or sleep set that kernels may read but do not use."""

@@ -37,9 +37,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.native.kernels.structs import GROUP_BITS, MAX_GROUPS
-from conclave.transitions.expr import Expr, Op, Sort, cell_of, subterms
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.native.kernels.structs import GROUP_BITS, MAX_GROUPS
+from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, subterms
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 MAX_FOOTPRINTS = 256
 """Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""

@@ -15,10 +15,10 @@ from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
 from conclave.base.waiting import Threads
-from conclave.native.kernels import structs
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.shard import ScratchBuffers
-from conclave.search.search import SearchStatus
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.memory.shard import ScratchBuffers
+from conclave.engines.search.search import SearchStatus
+from conclave.semantics.native.kernels import structs
 
 _CHUNK = 1 << 15
 """Maximum number of states per task. Python can handle signals between tasks."""

@@ -7,11 +7,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import uninterrupted
-from conclave.native.kernels import structs
-from conclave.native.kernels.load_kernels import Kernels
-from conclave.runs.memory_limit import free_address_space
-from conclave.search.memory.allocation import HUGE_PAGE, reserve
-from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape
+from conclave.engines.search.memory.allocation import HUGE_PAGE, reserve
+from conclave.engines.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape
+from conclave.semantics.native.kernels import structs
+from conclave.semantics.native.kernels.load_kernels import Kernels
+from conclave.semantics.requests.memory_limit import free_address_space
 
 _MAX_LOAD = 3 / 4
 

@@ -7,11 +7,11 @@ least state encountered is the representative.
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct, cache_padded
-from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, address_of, export, kernel
-from conclave.native.kernels.kernel_machine import call_check, call_step, fetch_add, load
-from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Control, Scratch
-from conclave.search.memory.kernels_query import copy_words, load_state
+from conclave.engines.search.memory.kernels_query import copy_words, load_state
+from conclave.semantics.native.kernels.fields import Struct, cache_padded
+from conclave.semantics.native.kernels.kernel_language import Halves, Longs, Word, Words, address_of, export, kernel
+from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, fetch_add, load
+from conclave.semantics.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Control, Scratch
 
 _LOW = 0xFFFFFFFF
 _MIN_COUNTED = 8  # for fewer permutations, the atomic counter would cost more than trying them

@@ -9,23 +9,23 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.search.symmetry.group import Permutation, SymmetryGroup, names_along, plain_changes
+from conclave.engines.search.symmetry.kernels_symmetry import Symmetry
+from conclave.engines.search.symmetry.renaming import Renaming, cells_of, declaration_of
 from conclave.language.data import domains, types
 from conclave.language.data.domains import Domain, is_same_domain
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.network import Network
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder
-from conclave.native.changes import changed_words
-from conclave.native.compiled import NativeSystem
-from conclave.native.expressions import NativeTranslator
-from conclave.native.jit import JitModule
-from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.symmetry.group import Permutation, SymmetryGroup, names_along, plain_changes
-from conclave.search.symmetry.kernels_symmetry import Symmetry
-from conclave.search.symmetry.renaming import Renaming, cells_of, declaration_of
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Expr, Op, Terms, cells_in
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
+from conclave.semantics.native.changes import changed_words
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.native.expressions import NativeTranslator
+from conclave.semantics.native.jit import JitModule
+from conclave.semantics.native.kernels.load_kernels import load_kernels
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Expr, Op, Terms, cells_in
+from conclave.semantics.transitions.system import TransitionSystem
 
 _RENAME = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_void_p, ctypes.c_void_p)
 

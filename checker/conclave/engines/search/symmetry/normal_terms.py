@@ -9,8 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from operator import attrgetter
 from typing import Any
 
-from conclave.transitions.expr import Expr, Op, Sort, Terms
-from conclave.transitions.substitution import substitute
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
+from conclave.semantics.transitions.substitution import substitute
 
 _number = attrgetter("number")
 _COMMUTATIVE = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})

@@ -3,7 +3,7 @@
 A permutation is a symmetry if it maps the initial states onto themselves, preserves all predicates, and commutes with
 the steps. That is, each instance has a counterpart of the same rule that, in the permuted state, has the same guard,
 error condition and message count, and produces the permuted successor. If the search resets dead cells, the
-permutation must commute with that, too: ``confluence/conditions.py`` says why.
+permutation must commute with that, too: ``engines/confluence/conditions.py`` says why.
 
 Most of the expressions to compare are identical in normal form. Z3 compares the rest over all well-typed states. If it
 cannot decide, the permutation is rejected.
@@ -22,21 +22,21 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.symmetry.group import Permutation
+from conclave.engines.search.symmetry.normal_terms import NormalTerms
+from conclave.engines.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of, declaration_of
+from conclave.engines.search.symmetry.resets import after_resets
 from conclave.language.data.domains import Domain
 from conclave.language.model import InitialKind
-from conclave.native.compiled import NativeSystem
-from conclave.native.successors import Words, successors
-from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.symmetry.group import Permutation
-from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of, declaration_of
-from conclave.search.symmetry.resets import after_resets
-from conclave.transitions.evaluate_expr import evaluate
-from conclave.transitions.expr import Expr, Terms, TooLarge, cells_in
-from conclave.transitions.system import Instance, Predicate, TransitionSystem
+from conclave.semantics.native.compiled import NativeSystem
+from conclave.semantics.native.successors import Words, successors
+from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.expr import Expr, Terms, TooLarge, cells_in
+from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
-    from conclave.search.symmetry.step_matching import StepMatcher, StepSummary
+    from conclave.engines.search.symmetry.step_matching import StepMatcher, StepSummary
 
 MIN_SAMPLE = 25
 MAX_SAMPLE = 100
@@ -77,7 +77,7 @@ class SymmetryProver:
     @cached_property
     def _matcher(self) -> StepMatcher:
         """Created lazily, so that Z3 is not loaded if all permutations are refuted at once."""
-        from conclave.search.symmetry.step_matching import StepMatcher
+        from conclave.engines.search.symmetry.step_matching import StepMatcher
 
         return StepMatcher(self.system, self._terms)
 
@@ -211,7 +211,7 @@ class SymmetryProver:
 def _summarize(
     instance: Instance, rebuild: Callable[[Expr], Expr], message: Expr | None, after: tuple[tuple[int, Expr], ...]
 ) -> StepSummary:
-    from conclave.search.symmetry.step_matching import StepSummary
+    from conclave.engines.search.symmetry.step_matching import StepSummary
 
     observed = [instance.guard, instance.error, instance.sends]
     if instance.advances is not None:

@@ -9,11 +9,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.native.successors import Words, successors
-from conclave.search.memory.memory_search import SHARDS, MemorySearch
-from conclave.search.search import NoConcreteRun, Search, SearchStatus
-from conclave.search.symmetry.native_symmetry import NativeSymmetry
-from conclave.search.symmetry.proof import SymmetryProver
+from conclave.engines.search.memory.memory_search import SHARDS, MemorySearch
+from conclave.engines.search.search import NoConcreteRun, Search, SearchStatus
+from conclave.engines.search.symmetry.native_symmetry import NativeSymmetry
+from conclave.engines.search.symmetry.proof import SymmetryProver
+from conclave.semantics.native.successors import Words, successors
 
 PERMUTATIONS_PER_TRANSITION = 4
 """Trying this many permutations takes about as long as exploring one transition."""

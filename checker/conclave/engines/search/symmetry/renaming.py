@@ -8,9 +8,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
-from conclave.compiler.packing import pack, slot_content, unpack
-from conclave.compiler.symbolic_values import Value
-from conclave.compiler.typed_values import leaf_expr
 from conclave.language.data import domains, types
 from conclave.language.data.data_types import LiteralType, WideSetType
 from conclave.language.data.domains import Domain, is_same_domain
@@ -19,8 +16,11 @@ from conclave.language.data.types import FifoLeaf, Type
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.expansion import DUE, due_declaration
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import TransitionSystem
+from conclave.semantics.compiler.packing import pack, slot_content, unpack
+from conclave.semantics.compiler.symbolic_values import Value
+from conclave.semantics.compiler.typed_values import leaf_expr
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import TransitionSystem
 
 
 class UnsupportedType(Exception):

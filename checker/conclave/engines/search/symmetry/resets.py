@@ -1,9 +1,9 @@
 """The resets of dead cells as expressions, so that a symmetry can be proved to commute with them."""
 
+from conclave.engines.search.symmetry.renaming import Cells
 from conclave.language.data.types import ScalarLeaf
-from conclave.search.symmetry.renaming import Cells
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import Condition, TransitionSystem
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import Condition, TransitionSystem
 
 
 def after_resets(terms: Terms, system: TransitionSystem, cells: Cells) -> Cells:

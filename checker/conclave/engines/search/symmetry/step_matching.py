@@ -9,17 +9,17 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.search.symmetry.renaming import Cells
-from conclave.smt import numbers
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.smt.solvers import check, session
-from conclave.smt.state_conditions import well_typed
-from conclave.smt.translate import Translator
-from conclave.smt.variables import state_vector
-from conclave.transitions.expr import Expr, Sort
-from conclave.transitions.system import TransitionSystem
+from conclave.engines.search.symmetry.normal_terms import NormalTerms
+from conclave.engines.search.symmetry.renaming import Cells
+from conclave.engines.smt import numbers
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.solvers import check, session
+from conclave.engines.smt.state_conditions import well_typed
+from conclave.engines.smt.translate import Translator
+from conclave.engines.smt.variables import state_vector
+from conclave.semantics.transitions.expr import Expr, Sort
+from conclave.semantics.transitions.system import TransitionSystem
 
 RESOURCE_LIMIT = 10_000_000
 """Z3's ``rlimit`` per query, about two seconds. Beyond it, the expressions are assumed to differ."""

@@ -12,17 +12,17 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
 from conclave.language.data.domains import Domain
 from conclave.language.formulas.formula import is_ctl
-from conclave.runs.forecast import rough_growth
-from conclave.transitions.expr import subterms
+from conclave.semantics.requests.forecast import rough_growth
+from conclave.semantics.transitions.expr import subterms
 
 if TYPE_CHECKING:
+    from conclave.engines.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.search_problem import SearchProblem
+    from conclave.engines.search.search import Search, SearchStatus
+    from conclave.engines.search.symmetry.quotient_search import QuotientSearch
     from conclave.language.model import Model
-    from conclave.native.compiled import NativeSystem
-    from conclave.runs.request import Request
-    from conclave.search.memory.memory_search import MemorySearch
-    from conclave.search.memory.search_problem import SearchProblem
-    from conclave.search.search import Search, SearchStatus
-    from conclave.search.symmetry.quotient_search import QuotientSearch
+    from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.requests.request import Request
 
 DETECT_AFTER = 3_000_000
 """Transitions after which detecting symmetry pays off: one or two seconds of search."""
@@ -145,8 +145,8 @@ class SymmetryReduction:
 
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
-        from conclave.search.symmetry.group import find_group
-        from conclave.search.symmetry.proof import SampledStates, SymmetryProver
+        from conclave.engines.search.symmetry.group import find_group
+        from conclave.engines.search.symmetry.proof import SampledStates, SymmetryProver
 
         system = self._native.system
         request = self._request
@@ -160,8 +160,8 @@ class SymmetryReduction:
 
         import numpy as np
 
-        from conclave.search.symmetry.native_symmetry import NativeSymmetry
-        from conclave.search.symmetry.quotient_search import QuotientSearch
+        from conclave.engines.search.symmetry.native_symmetry import NativeSymmetry
+        from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 
         symmetry = NativeSymmetry(self._native, node, group)
         problem = replace(

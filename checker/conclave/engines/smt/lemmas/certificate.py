@@ -11,16 +11,16 @@ from dataclasses import replace
 import z3
 
 from conclave.base.deadline import interruptible
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.certificate import CertificateSubject, header, step_names
-from conclave.smt.encoding import Substitution
-from conclave.smt.lemmas.claims import Claim, ProofSystem
-from conclave.smt.lemmas.prover import LemmaProof, OpenErrors, proof_limits
-from conclave.smt.lemmas.signals import guess_signals
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
-from conclave.smt.script import CertificateCheck, Obligation, ProofScript, Refused, certificate_check
-from conclave.smt.smtlib import sort_of, symbol
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.certificate import CertificateSubject, header, step_names
+from conclave.engines.smt.encoding import Substitution
+from conclave.engines.smt.lemmas.claims import Claim, ProofSystem
+from conclave.engines.smt.lemmas.prover import LemmaProof, OpenErrors, proof_limits
+from conclave.engines.smt.lemmas.signals import guess_signals
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
+from conclave.engines.smt.script import CertificateCheck, Obligation, ProofScript, Refused, certificate_check
+from conclave.engines.smt.smtlib import sort_of, symbol
 
 TITLE = "; Conclave certificate, form 1: lemmas and stabilizing signals"
 

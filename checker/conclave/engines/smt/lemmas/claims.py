@@ -31,8 +31,10 @@ from functools import cached_property
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.compile import compile_model
-from conclave.compiler.conversion import describe_spread
+from conclave.engines.smt.encoding import Encoding
+from conclave.engines.smt.lasso_search import StepMatcher
+from conclave.engines.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit, narrow_limit
+from conclave.engines.smt.numbers import Term
 from conclave.language.data.counters import counter_types
 from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, open_sizes
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
@@ -41,17 +43,15 @@ from conclave.language.formulas.negation_normal_form import Literal, to_nnf
 from conclave.language.lemmas import lemmas_for, needs_history
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
-from conclave.runs.absolute_counters import absolute_model
-from conclave.runs.horizon import HORIZONS
-from conclave.runs.limits import Limit, LimitKind
-from conclave.runs.property_selection import state_properties
-from conclave.smt.encoding import Encoding
-from conclave.smt.lasso_search import StepMatcher
-from conclave.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit, narrow_limit
-from conclave.smt.numbers import Term
-from conclave.transitions.expr import Expr
-from conclave.transitions.state_formulas import StateFormulas
-from conclave.transitions.system import Instance, Predicate
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.conversion import describe_spread
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.system import Instance, Predicate
 
 
 @dataclass(frozen=True, eq=False)

@@ -7,8 +7,8 @@ give an equal output. See N. Eén, A. Mishchenko and N. Sörensson, *Applying Lo
 from collections import Counter
 from collections.abc import Sequence
 
-from conclave.smt.circuit import Circuit, Literal
-from conclave.smt.sat import SatSolver
+from conclave.engines.smt.circuit import Circuit, Literal
+from conclave.engines.smt.sat import SatSolver
 
 
 class CompactEncoder:

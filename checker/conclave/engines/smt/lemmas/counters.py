@@ -12,17 +12,17 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from conclave.compiler.context import Cells
-from conclave.compiler.normal_form import change_counters, counters_of
-from conclave.compiler.symbolic_values import Value
 from conclave.language.data import types
 from conclave.language.data.counters import counter_types, counters_in
 from conclave.language.data.types import CounterType, Type
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model
-from conclave.runs.horizon import HORIZON_BY_FAULT
-from conclave.transitions.expr import Expr, Terms
-from conclave.transitions.system import Instance, TransitionSystem
+from conclave.semantics.compiler.context import Cells
+from conclave.semantics.compiler.normal_form import change_counters, counters_of
+from conclave.semantics.compiler.symbolic_values import Value
+from conclave.semantics.interpreter.horizon import HORIZON_BY_FAULT
+from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 CATCH_UP = replace(HORIZON_BY_FAULT, name="catch up dead counters", doc="Dead counters follow the lowest live one.")
 

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.shared_work import shared_map
-from conclave.smt.bit_blasting import CircuitStep, SystemCircuit
-from conclave.smt.circuit import Literal
-from conclave.smt.lemmas.queries import MAX_CONFLICTS, conjuncts, step_solver
-from conclave.smt.limits import Limits
+from conclave.engines.smt.bit_blasting import CircuitStep, SystemCircuit
+from conclave.engines.smt.circuit import Literal
+from conclave.engines.smt.lemmas.queries import MAX_CONFLICTS, conjuncts, step_solver
+from conclave.engines.smt.limits import Limits
 
 _SMALL_BITS = 20
 """A part of a lemma that reads at most so many bits of the state is assumed in every query."""

@@ -6,18 +6,18 @@ from enum import Enum, auto
 from functools import cached_property
 
 from conclave.base.numerals import plural
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.certificate import step_names
+from conclave.engines.smt.circuit import FALSE, TRUE, Literal
+from conclave.engines.smt.lemmas.claims import Claim, ProofSystem
+from conclave.engines.smt.lemmas.invariant import Dropped, drop_lemmas
+from conclave.engines.smt.lemmas.queries import StepSolver, step_solver
+from conclave.engines.smt.lemmas.ranking import Ranking, find_ranking
+from conclave.engines.smt.lemmas.signals import guess_signals
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.numbers import Term
 from conclave.language.data.sizes import describe_sizes
-from conclave.runs.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.certificate import step_names
-from conclave.smt.circuit import FALSE, TRUE, Literal
-from conclave.smt.lemmas.claims import Claim, ProofSystem
-from conclave.smt.lemmas.invariant import Dropped, drop_lemmas
-from conclave.smt.lemmas.queries import StepSolver, step_solver
-from conclave.smt.lemmas.ranking import Ranking, find_ranking
-from conclave.smt.lemmas.signals import guess_signals
-from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term
+from conclave.semantics.results.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind
 
 _MAX_VALUE_LENGTH = 120
 """A message leaves out the rest of a longer value."""

@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from conclave.smt import sat
-from conclave.smt.bit_blasting import SystemCircuit
-from conclave.smt.circuit import FALSE, Circuit, Literal
-from conclave.smt.lemmas.clauses import CompactEncoder
-from conclave.smt.limits import Limits
-from conclave.transitions.system import CellState
+from conclave.engines.smt import sat
+from conclave.engines.smt.bit_blasting import SystemCircuit
+from conclave.engines.smt.circuit import FALSE, Circuit, Literal
+from conclave.engines.smt.lemmas.clauses import CompactEncoder
+from conclave.engines.smt.limits import Limits
+from conclave.semantics.transitions.system import CellState
 
 MAX_CONFLICTS = 300_000
 """A query that needs more ends the proof."""

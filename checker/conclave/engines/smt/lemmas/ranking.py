@@ -13,10 +13,10 @@ from itertools import chain
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.smt.bit_blasting import CircuitStep, SystemCircuit
-from conclave.smt.circuit import Literal
-from conclave.smt.lemmas.queries import StepSolver, step_solver
-from conclave.smt.limits import Limits
+from conclave.engines.smt.bit_blasting import CircuitStep, SystemCircuit
+from conclave.engines.smt.circuit import Literal
+from conclave.engines.smt.lemmas.queries import StepSolver, step_solver
+from conclave.engines.smt.limits import Limits
 
 
 class Ranking(NamedTuple):

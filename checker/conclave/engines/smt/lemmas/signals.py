@@ -8,13 +8,13 @@ capacity would end a loop that fills it.
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from conclave.engines.smt.bit_blasting import Bits, SystemCircuit
+from conclave.engines.smt.certificate import step_names
+from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Literal
+from conclave.engines.smt.lemmas.queries import conjuncts
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.types import Type
-from conclave.smt.bit_blasting import Bits, SystemCircuit
-from conclave.smt.certificate import step_names
-from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
-from conclave.smt.lemmas.queries import conjuncts
 
 MAX_VALUE_BITS = 3
 """A wider variable has only its bits as signals. From the highest down, they also order its values."""

@@ -15,10 +15,10 @@ from typing import Any
 
 from conclave.base.annotations import own_annotations
 from conclave.base.numerals import plural
-from conclave.native.assembly import const_i64
-from conclave.native.kernels import kernel_machine
-from conclave.native.kernels.fields import structs
-from conclave.native.kernels.kernel_language import Kernel, arrays
+from conclave.semantics.native.assembly import const_i64
+from conclave.semantics.native.kernels import kernel_machine
+from conclave.semantics.native.kernels.fields import structs
+from conclave.semantics.native.kernels.kernel_language import Kernel, arrays
 
 INT = "int"
 WORD = "Word"

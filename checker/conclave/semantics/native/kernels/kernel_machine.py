@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from conclave.native.kernels.kernel_language import Word
+from conclave.semantics.native.kernels.kernel_language import Word
 
 Operation = TypeVar("Operation", bound=Callable[..., Any])
 

@@ -16,12 +16,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
-from conclave.native.kernels.fields import as_number
+from conclave.semantics.native.kernels.fields import as_number
 
 if TYPE_CHECKING:
-    from conclave.native.kernels.processor import Processor
+    from conclave.semantics.native.kernels.processor import Processor
 
-_PACKAGE = Path(__file__).parents[2]
+_PACKAGE = Path(__file__).parents[3]
 
 
 OPTIMIZE_AFTER_SECONDS = 0.1
@@ -36,7 +36,7 @@ class Kernels:
     """
 
     def __init__(self, code: bytes, poll_optimized: Callable[[], bytes | None] | None = None) -> None:
-        from conclave.native.jit import load_object
+        from conclave.semantics.native.jit import load_object
 
         self._engines = [load_object(code)]  # A thread may still be running old code.
         self._poll_optimized = poll_optimized
@@ -78,7 +78,7 @@ class Kernels:
         return call
 
     def _try_upgrade(self) -> None:
-        from conclave.native.jit import load_object
+        from conclave.semantics.native.jit import load_object
 
         self._seconds_since_poll = 0.0
         poll = self._poll_optimized
@@ -106,7 +106,7 @@ def load_kernels(report: Callable[[str], None] | None = None) -> Kernels:
 
 
 def _load_unoptimized(path: Path, report: Callable[[str], None] | None) -> Kernels:
-    from conclave.native.kernels.optimizer import BackgroundOptimizer
+    from conclave.semantics.native.kernels.optimizer import BackgroundOptimizer
 
     unoptimized_path = path.with_name(f"{path.name}-unoptimized")
     code = read_cached(unoptimized_path)
@@ -127,8 +127,8 @@ def _cache_optimized(channel: object) -> None:
 
 def compile_kernels(processor: Processor | None = None, optimized: bool = True) -> bytes:
     """Compile all kernels to an object file, by default for the host."""
-    from conclave.native.kernels.kernel_compiler import compile_kernels
-    from conclave.native.kernels.kernel_language import kernels as all_kernels
+    from conclave.semantics.native.kernels.kernel_compiler import compile_kernels
+    from conclave.semantics.native.kernels.kernel_language import kernels as all_kernels
 
     # Importing a module registers its kernels.
     for path in _kernel_files():
@@ -137,7 +137,7 @@ def compile_kernels(processor: Processor | None = None, optimized: bool = True) 
 
 
 def _kernel_files() -> list[Path]:
-    folders = ("search/*", "liveness/*", "probability")
+    folders = ("engines/search/*", "engines/liveness/*", "engines/probability")
     return sorted(_PACKAGE / name for folder in folders for name in glob(f"{folder}/kernels_*.py", root_dir=_PACKAGE))
 
 
@@ -145,9 +145,9 @@ def compile_object(assembly: str, processor: Processor | None = None, optimized:
     """Compile LLVM IR to an object file, by default for the host."""
     from llvmlite import binding
 
-    from conclave.native.jit import parse_module
-    from conclave.native.kernels.kernel_machine import pause_definition
-    from conclave.native.kernels.processor import host_processor
+    from conclave.semantics.native.jit import parse_module
+    from conclave.semantics.native.kernels.kernel_machine import pause_definition
+    from conclave.semantics.native.kernels.processor import host_processor
 
     processor = processor or host_processor()
     machine = processor.target_machine(3 if optimized else 0)
@@ -166,7 +166,7 @@ def kernel_cache_path(*more_sources: Path) -> Path:
     """Return the cache file for the current sources, LLVM binding and processor."""
     import llvmlite
 
-    from conclave.native.kernels.processor import host_processor
+    from conclave.semantics.native.kernels.processor import host_processor
 
     digest = hashlib.sha256()
     for path in [*sorted(Path(__file__).parent.glob("*.py")), *_kernel_files(), *more_sources]:

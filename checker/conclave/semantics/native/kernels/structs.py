@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct, Structs, cache_padded, inline_array
-from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, Words
+from conclave.semantics.native.kernels.fields import Struct, Structs, cache_padded, inline_array
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Longs, Word, Words
 
 MAX_SHARDS = 8
 
@@ -99,7 +99,7 @@ class TreeNode(Struct, lines=True):
 
 
 class Tree(Struct):
-    """The compression tree: see ``search/memory/kernels_tree.py``."""
+    """The compression tree: see ``engines/search/memory/kernels_tree.py``."""
 
     leaves: int  # 0 if a state is a single word, which is its own root
     nodes: Structs[TreeNode]  # the leaves, then the pairs; children precede their parent

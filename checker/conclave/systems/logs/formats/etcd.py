@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Line, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, finder

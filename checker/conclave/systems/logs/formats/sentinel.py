@@ -16,7 +16,7 @@ from typing import Any
 
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Line, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder

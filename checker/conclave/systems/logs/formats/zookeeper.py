@@ -14,7 +14,7 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
-from conclave.runs.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Line, Logs, merge_value
 from conclave.systems.logs.event_parser import EventParser, parse_members
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder

@@ -4,8 +4,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NoReturn
 
-from conclave.programs.machine.scheduler import Machine, refuse
-from conclave.programs.servers.postgres.choices import FRESH_PIDS
+from conclave.systems.programs.machine.scheduler import Machine, refuse
+from conclave.systems.programs.servers.postgres.choices import FRESH_PIDS
 
 COMPILED_LAYERS = ("psycopg_c", "psycopg_binary")
 """Without these, psycopg imports the module that ``redirect`` replaces."""

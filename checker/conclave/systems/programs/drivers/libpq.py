@@ -17,9 +17,9 @@ from psycopg.pq import abc
 from psycopg.pq._enums import ConnStatus, ExecStatus, PipelineStatus, PollingStatus, TransactionStatus
 from psycopg.pq.misc import ConninfoOption
 
-from conclave.programs import departures
-from conclave.programs.drivers import conninfo, hooks
-from conclave.programs.servers.postgres import wire
+from conclave.systems.programs import departures
+from conclave.systems.programs.drivers import conninfo, hooks
+from conclave.systems.programs.servers.postgres import wire
 
 __impl__ = "python"
 __build_version__ = 150000

@@ -13,8 +13,8 @@ from typing import Any
 
 from psycopg import errors
 
-from conclave.programs import departures
-from conclave.programs.drivers import hooks
+from conclave.systems.programs import departures
+from conclave.systems.programs.drivers import hooks
 
 _DEFAULT_CONNECT_TIMEOUT = 130
 

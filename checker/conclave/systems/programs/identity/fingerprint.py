@@ -21,15 +21,23 @@ from itertools import chain, compress, filterfalse, starmap
 from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
-from conclave.actors import rewriting
-from conclave.actors.formatting import has_type
-from conclave.actors.frames import UnreadableState, place_of, variables_of
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, dict_reader, layout, pickled_state
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.programs.loading import library
-from conclave.programs.machine import (
+from conclave.systems.actors import rewriting
+from conclave.systems.actors.formatting import has_type
+from conclave.systems.actors.frames import UnreadableState, place_of, variables_of
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.snapshot import (
+    CONTENTS,
+    DESCRIPTORS,
+    HEAP_TYPE,
+    WRAPPERS,
+    dict_reader,
+    layout,
+    pickled_state,
+)
+from conclave.systems.programs.loading import library
+from conclave.systems.programs.machine import (
     clock,
     descriptors,
     endpoints,
@@ -43,10 +51,10 @@ from conclave.programs.machine import (
     threads,
     volume,
 )
-from conclave.programs.machine.addresses import Address
-from conclave.programs.machine.clock import NANOSECONDS, Age, Instant, Seconds
-from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
-from conclave.programs.machine.sockets import Socket
+from conclave.systems.programs.machine.addresses import Address
+from conclave.systems.programs.machine.clock import NANOSECONDS, Age, Instant, Seconds
+from conclave.systems.programs.machine.scheduler import Machine, Thread, frames_of, position_in
+from conclave.systems.programs.machine.sockets import Socket
 
 PLAIN = {int, str, bytes, float, bool, type(None)}
 _VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}

@@ -18,11 +18,11 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from conclave.actors.formatting import has_type
-from conclave.actors.frames import UnreadableState
-from conclave.actors.snapshot import layout
-from conclave.programs.identity.fingerprint import PLAIN, is_guest, is_host_class, is_resource, reader_of
-from conclave.programs.identity.watch import Fields, Watch, dict_of, is_same, stored_items
+from conclave.systems.actors.formatting import has_type
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.actors.snapshot import layout
+from conclave.systems.programs.identity.fingerprint import PLAIN, is_guest, is_host_class, is_resource, reader_of
+from conclave.systems.programs.identity.watch import Fields, Watch, dict_of, is_same, stored_items
 
 _SEQUENCES = (list, deque, bytearray, array)
 _UNWRITABLE = (Iterator, _random.Random, np.ndarray)

@@ -18,7 +18,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.actors.formatting import has_type
+from conclave.systems.actors.formatting import has_type
 
 _HAS_VERSIONS = sys.version_info < (3, 13)
 """Whether each change of a dict gives it a new version (PEP 509). Later Pythons can change attributes without that."""

@@ -10,18 +10,25 @@ from contextlib import contextmanager, suppress
 from io import StringIO
 from typing import Any
 
-from conclave.actors.local import EventOutcomes, HiddenState, LocalState
-from conclave.actors.process import MAX_EFFECTS, ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
-from conclave.actors.sandbox import StepAborted, capture_output
 from conclave.language.tables import ROW_LOCK
-from conclave.programs.behavior import ProgramBehavior, new_modules
-from conclave.programs.config import ProgramConfig
-from conclave.programs.live.known_steps import KnownSteps
-from conclave.programs.loading.modules import Modules
-from conclave.programs.machine.packets import Datagram, Segment
-from conclave.programs.process import ProgramProcess
-from conclave.programs.program import Program
-from conclave.programs.world import World
+from conclave.systems.actors.local import EventOutcomes, HiddenState, LocalState
+from conclave.systems.actors.process import (
+    MAX_EFFECTS,
+    ActorEvent,
+    ActorMove,
+    CheckedProcess,
+    EventKind,
+    InternedMessage,
+)
+from conclave.systems.actors.sandbox import StepAborted, capture_output
+from conclave.systems.programs.behavior import ProgramBehavior, new_modules
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.live.known_steps import KnownSteps
+from conclave.systems.programs.loading.modules import Modules
+from conclave.systems.programs.machine.packets import Datagram, Segment
+from conclave.systems.programs.process import ProgramProcess
+from conclave.systems.programs.program import Program
+from conclave.systems.programs.world import World
 
 MAX_TICKS = 1 << 30
 """More than any run needs: twelve days, even if a tick is a millisecond."""

@@ -15,11 +15,11 @@ from conclave.base.deadline import POLL_SECONDS, GaveUp, without_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.base.scheduler import Task
 from conclave.base.worker import Worker
-from conclave.programs.live.behavior import LiveWorld
-from conclave.programs.live.binding import LiveSystem
-from conclave.programs.live.replay import Finding, Leaderless
-from conclave.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
-from conclave.runs.request import Request
+from conclave.semantics.requests.request import Request
+from conclave.systems.programs.live.behavior import LiveWorld
+from conclave.systems.programs.live.binding import LiveSystem
+from conclave.systems.programs.live.replay import Finding, Leaderless
+from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 
 SEED = 0
 

@@ -9,13 +9,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.actor import Actor
-from conclave.actors.config import ActorConfig
-from conclave.actors.local import EventOutcomes, LocalState, MoveOutcome
-from conclave.actors.model import ActorSystem
-from conclave.actors.numbering import LookupKind, Numbering, TableShape
-from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.tables import AFTER, ENABLED, TIMED, TIMERS, WITHIN, Tables
 from conclave.language.classes.bound_rules import Rule, RuleParameter
 from conclave.language.classes.model_state import plain_value
 from conclave.language.data.types import Plain
@@ -23,12 +16,19 @@ from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind, Timing, when
 from conclave.language.tables import NumberedType, look_up
-from conclave.programs.behavior import new_modules
-from conclave.programs.binder import ProgramBinder
-from conclave.programs.config import ProgramConfig
-from conclave.programs.live.behavior import MAX_TICKS, SEEDS, LiveBehavior, LiveWorld
-from conclave.programs.machine.packets import Alarm
-from conclave.programs.model import ProgramSystem
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.local import EventOutcomes, LocalState, MoveOutcome
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.numbering import LookupKind, Numbering, TableShape
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.tables import AFTER, ENABLED, TIMED, TIMERS, WITHIN, Tables
+from conclave.systems.programs.behavior import new_modules
+from conclave.systems.programs.binder import ProgramBinder
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.live.behavior import MAX_TICKS, SEEDS, LiveBehavior, LiveWorld
+from conclave.systems.programs.machine.packets import Alarm
+from conclave.systems.programs.model import ProgramSystem
 
 ALARM = 0
 """The number of the only timer of a process."""

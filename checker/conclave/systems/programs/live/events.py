@@ -9,20 +9,20 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.local import EventOutcomes, LocalState
-from conclave.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
-from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM, TIMED, TIMERS
 from conclave.base.errors import Disabled
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Rule, State
 from conclave.language.network import FIFO
 from conclave.language.timers import bound_timers
-from conclave.programs.constants import LEADER as TIMED_LEADER
-from conclave.programs.constants import LISTENS, SPAN
-from conclave.programs.links import RESET
-from conclave.programs.live.binding import ALARM, LiveSystem, LiveTables
-from conclave.programs.machine.packets import Alarm
+from conclave.systems.actors.local import EventOutcomes, LocalState
+from conclave.systems.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
+from conclave.systems.actors.process import ActorEvent, EventKind
+from conclave.systems.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM, TIMED, TIMERS
+from conclave.systems.programs.constants import LEADER as TIMED_LEADER
+from conclave.systems.programs.constants import LISTENS, SPAN
+from conclave.systems.programs.links import RESET
+from conclave.systems.programs.live.binding import ALARM, LiveSystem, LiveTables
+from conclave.systems.programs.machine.packets import Alarm
 
 _EVENTS = {START: EventKind.START, MESSAGE: EventKind.MESSAGE, TIMEOUT: EventKind.TIMEOUT}
 _STEADY = ("is_up", "is_paused", "_is_active", "_status")

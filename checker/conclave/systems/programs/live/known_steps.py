@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Hashable
 from dataclasses import dataclass, field
 
-from conclave.actors.local import EventOutcomes, LocalState
-from conclave.actors.process import ActorMove, CheckedProcess
-from conclave.programs.process import ProgramProcess, samples_garbage
+from conclave.systems.actors.local import EventOutcomes, LocalState
+from conclave.systems.actors.process import ActorMove, CheckedProcess
+from conclave.systems.programs.process import ProgramProcess, samples_garbage
 
 
 @dataclass

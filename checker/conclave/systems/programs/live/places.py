@@ -11,10 +11,10 @@ from typing import NamedTuple
 
 from conclave.language.model import Rule
 from conclave.language.steps import Step
-from conclave.programs.live.behavior import DEVIATION, SPARING
-from conclave.programs.live.binding import live_behavior
-from conclave.programs.live.run import Choice, LiveRun
-from conclave.programs.live.swarm import CUTS, possible_faults
+from conclave.systems.programs.live.behavior import DEVIATION, SPARING
+from conclave.systems.programs.live.binding import live_behavior
+from conclave.systems.programs.live.run import Choice, LiveRun
+from conclave.systems.programs.live.swarm import CUTS, possible_faults
 
 CHOICE = "choice"
 """Stands for a fault if there is none. Skewed clocks, random numbers and the order of threads are choices."""

@@ -10,8 +10,8 @@ from collections import deque
 from collections.abc import Hashable
 from typing import NamedTuple
 
-from conclave.programs.live.places import stacks_of
-from conclave.programs.live.run import Choice, LiveRun
+from conclave.systems.programs.live.places import stacks_of
+from conclave.systems.programs.live.run import Choice, LiveRun
 
 _MAX_RACES = 24
 _MAX_PREFIX = 1000

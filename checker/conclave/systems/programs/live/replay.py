@@ -8,20 +8,20 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from conclave.actors.binding import rebind
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.language.properties import NO_MODEL_ERROR, Property
-from conclave.programs.live.binding import LiveSystem, live_behavior
-from conclave.programs.live.run import Choice, LiveRun, Rules
-from conclave.programs.world import World
-from conclave.runs.engine_names import SIMULATE
-from conclave.runs.outage import Outage
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, trace_step
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.trace import DeferredChanges, Trace
-from conclave.runs.verdict import Verdict, VerdictBuilder
+from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.refutation import confirm_violation
+from conclave.semantics.results.scope_text import Extent, Method
+from conclave.semantics.results.verdict import Verdict, VerdictBuilder
+from conclave.semantics.traces.replay import ReplayError, trace_step
+from conclave.semantics.traces.trace import DeferredChanges, Trace
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.live.run import Choice, LiveRun, Rules
+from conclave.systems.programs.world import World
 
 _REPLAYS = 3
 """A program that depends on addresses may need several attempts to repeat a run."""

@@ -17,12 +17,12 @@ from conclave.language.network import FIFO
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
-from conclave.programs.live.binding import LiveSystem
-from conclave.programs.live.events import EventQueue, plain_class
-from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.runs.refutation import is_in_scope
-from conclave.runs.replay import rule_signature
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.results.refutation import is_in_scope
+from conclave.semantics.traces.replay import rule_signature
 from conclave.specs.election import uniqueness, validity
+from conclave.systems.programs.live.binding import LiveSystem
+from conclave.systems.programs.live.events import EventQueue, plain_class
 
 _RECEIVER, _SOURCE, _MESSAGE = range(3)
 """Places among the arguments of a rule on messages."""

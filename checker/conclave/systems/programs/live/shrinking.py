@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from conclave.base.shrinking import shrink_by_halving
-from conclave.programs.live.run import Choice, LiveRun
-from conclave.programs.live.swarm import take_any_urgent
+from conclave.systems.programs.live.run import Choice, LiveRun
+from conclave.systems.programs.live.swarm import take_any_urgent
 
 
 def shrink(choices: Sequence[Choice], name: str, new_run: Callable[[], LiveRun], budget: int) -> list[Choice]:

@@ -13,23 +13,23 @@ from functools import partial
 from itertools import chain
 from random import Random
 
-from conclave.actors.binding import rebind
-from conclave.actors.last_tick import Duration
-from conclave.actors.sandbox import Retuned
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.language.properties import Property
 from conclave.language.rules import RuleKind
-from conclave.programs.leaderless import LEADER_WITHIN
-from conclave.programs.live.behavior import LiveBehavior
-from conclave.programs.live.binding import LiveSystem, live_behavior
-from conclave.programs.live.replay import Finding, Leaderless
-from conclave.programs.live.run import Choice, LiveRun, Rules
-from conclave.programs.live.shrinking import shrink
-from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
-from conclave.programs.live.sweep import Drive, Sweep
-from conclave.programs.remarks import describe_leaderless, describe_tiny_tick
-from conclave.runs.outage import Outage
+from conclave.semantics.results.outage import Outage
+from conclave.systems.actors.binding import rebind
+from conclave.systems.actors.last_tick import Duration
+from conclave.systems.actors.sandbox import Retuned
+from conclave.systems.programs.leaderless import LEADER_WITHIN
+from conclave.systems.programs.live.behavior import LiveBehavior
+from conclave.systems.programs.live.binding import LiveSystem, live_behavior
+from conclave.systems.programs.live.replay import Finding, Leaderless
+from conclave.systems.programs.live.run import Choice, LiveRun, Rules
+from conclave.systems.programs.live.shrinking import shrink
+from conclave.systems.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
+from conclave.systems.programs.live.sweep import Drive, Sweep
+from conclave.systems.programs.remarks import describe_leaderless, describe_tiny_tick
 
 LONG_RUN = 4000
 """The steps of the first long run. Each later one is twice as long, up to ``MAX_LENGTH``."""

@@ -14,11 +14,11 @@ from random import Random
 from conclave.language.model import Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
-from conclave.programs.live.behavior import SEEDS
-from conclave.programs.live.binding import live_behavior
-from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.process import GARBAGE_SAMPLING
-from conclave.runs.scope_text import has_budget
+from conclave.semantics.results.scope_text import has_budget
+from conclave.systems.programs.live.behavior import SEEDS
+from conclave.systems.programs.live.binding import live_behavior
+from conclave.systems.programs.live.run import LiveRun, Rules
+from conclave.systems.programs.process import GARBAGE_SAMPLING
 
 CUTS = {
     "on_start": "crash_in_start",

@@ -7,20 +7,20 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from functools import partial
 
-from conclave.actors.process import MAX_EFFECTS
 from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.programs import departures
-from conclave.programs.live.behavior import DEVIATION, SPARING
-from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
-from conclave.programs.live.races import Race, Races
-from conclave.programs.live.run import Choice, LiveRun
-from conclave.programs.live.swarm import idle, is_recovery, seeded
-from conclave.programs.machine.network import RETRANSMISSION_INTERVAL
-from conclave.programs.process import GARBAGE_SAMPLING
-from conclave.programs.world import World
-from conclave.runs.scope_text import has_budget
+from conclave.semantics.results.scope_text import has_budget
+from conclave.systems.actors.process import MAX_EFFECTS
+from conclave.systems.programs import departures
+from conclave.systems.programs.live.behavior import DEVIATION, SPARING
+from conclave.systems.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
+from conclave.systems.programs.live.races import Race, Races
+from conclave.systems.programs.live.run import Choice, LiveRun
+from conclave.systems.programs.live.swarm import idle, is_recovery, seeded
+from conclave.systems.programs.machine.network import RETRANSMISSION_INTERVAL
+from conclave.systems.programs.process import GARBAGE_SAMPLING
+from conclave.systems.programs.world import World
 
 Drive = Callable[[LiveRun], None]
 

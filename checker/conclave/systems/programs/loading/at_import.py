@@ -14,12 +14,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from conclave.programs.machine.clock import WALL
-from conclave.programs.machine.file_system import FileSystem, Place
-from conclave.programs.machine.real_files import INSTALLED, RealFiles, is_below
-from conclave.programs.machine.scheduler import Impure, Machine, current, frames_of
-from conclave.programs.machine.volume import Caller, Volume
-from conclave.programs.world import World
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.machine.file_system import FileSystem, Place
+from conclave.systems.programs.machine.real_files import INSTALLED, RealFiles, is_below
+from conclave.systems.programs.machine.scheduler import Impure, Machine, current, frames_of
+from conclave.systems.programs.machine.volume import Caller, Volume
+from conclave.systems.programs.world import World
 
 _ANSWERS: dict[str, Callable[..., Any]] = {
     **dict.fromkeys(("time.clock_gettime", "time.monotonic"), lambda *_: 0.0),

@@ -9,12 +9,12 @@ from functools import cache
 from pathlib import Path
 from types import CodeType
 
-from conclave.actors import rewriting
-from conclave.actors.rewriting import HELD, HIDDEN
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
-from conclave.programs.machine import arithmetic, finalizers, observed
-from conclave.programs.machine.scheduler import is_users
+from conclave.systems.actors import rewriting
+from conclave.systems.actors.rewriting import HELD, HIDDEN
+from conclave.systems.programs.machine import arithmetic, finalizers, observed
+from conclave.systems.programs.machine.scheduler import is_users
 
 _IDLE_TIMERS = ("kubernetes/config/incluster_config.py",)
 """Modules whose durations do not lengthen the runs. This one reads a token again each minute, which never changes."""

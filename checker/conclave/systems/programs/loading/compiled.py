@@ -15,16 +15,16 @@ from types import BuiltinFunctionType, FrameType, ModuleType
 from typing import Any, NoReturn
 
 import conclave
-from conclave.actors.import_draws import is_stdlib
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import StepAborted, restart_watchdog
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
-from conclave.programs import departures
-from conclave.programs.drivers import hooks as drivers
-from conclave.programs.loading import kernel
-from conclave.programs.loading.code import is_installed
-from conclave.programs.machine.scheduler import Machine, caller, current, frames_of, using
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import StepAborted, restart_watchdog
+from conclave.systems.programs import departures
+from conclave.systems.programs.drivers import hooks as drivers
+from conclave.systems.programs.loading import kernel
+from conclave.systems.programs.loading.code import is_installed
+from conclave.systems.programs.machine.scheduler import Machine, caller, current, frames_of, using
 
 _REMEDY = "use a library in Python, or replace the call in main"
 _EVENT_LOOPS = ("uvloop.",)

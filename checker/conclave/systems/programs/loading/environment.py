@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from types import ModuleType
 from typing import Any
 
-from conclave.programs.machine.scheduler import Impure
+from conclave.systems.programs.machine.scheduler import Impure
 
 
 class EnvironmentReads:

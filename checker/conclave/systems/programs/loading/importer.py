@@ -16,12 +16,12 @@ from pathlib import Path
 from types import CodeType, ModuleType, SimpleNamespace
 from typing import Any, Protocol
 
-from conclave.actors.import_draws import is_stdlib
-from conclave.programs.identity.journal import Journal
-from conclave.programs.loading import kernel
-from conclave.programs.loading.compiled import CompiledPackages
-from conclave.programs.loading.stand_ins import unbound
-from conclave.programs.machine.scheduler import is_alive, using
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.programs.identity.journal import Journal
+from conclave.systems.programs.loading import kernel
+from conclave.systems.programs.loading.compiled import CompiledPackages
+from conclave.systems.programs.loading.stand_ins import unbound
+from conclave.systems.programs.machine.scheduler import is_alive, using
 
 _IMPORTS_C = re.compile(rb"^(from|import) cython\.cimports", re.MULTILINE)
 """An indented import is under a condition, and has a fallback."""

@@ -7,8 +7,8 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Draw, current, of_process, refuse
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Draw, current, of_process, refuse
 
 _MIN_JITTER = 10
 _MAX_JITTER = 400

@@ -16,26 +16,26 @@ from itertools import count, pairwise
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib
-from conclave.actors.rewriting import HIDDEN
 from conclave.base.annotations import ANNOTATION_READERS
-from conclave.programs import departures
-from conclave.programs.drivers import hooks as drivers
-from conclave.programs.loading.kazoo import KAZOO
-from conclave.programs.loading.logs import adjust_logging
-from conclave.programs.loading.packages import PACKAGES
-from conclave.programs.loading.pydantic import PYDANTIC
-from conclave.programs.loading.twins import TWINS
-from conclave.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
-from conclave.programs.machine.addresses import address_of
-from conclave.programs.machine.clock import TIME, set_zone
-from conclave.programs.machine.console import CONSOLE, TERMINAL, read_line
-from conclave.programs.machine.event_loop import adjust_timers
-from conclave.programs.machine.file_control import FCNTL, lock_section
-from conclave.programs.machine.files import FILES, adjust_shutil, adjust_streams
-from conclave.programs.machine.observed import OBSERVERS
-from conclave.programs.machine.polling import SELECT, adjust_selectors
-from conclave.programs.machine.scheduler import (
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs import departures
+from conclave.systems.programs.drivers import hooks as drivers
+from conclave.systems.programs.loading.kazoo import KAZOO
+from conclave.systems.programs.loading.logs import adjust_logging
+from conclave.systems.programs.loading.packages import PACKAGES
+from conclave.systems.programs.loading.pydantic import PYDANTIC
+from conclave.systems.programs.loading.twins import TWINS
+from conclave.systems.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
+from conclave.systems.programs.machine.addresses import address_of
+from conclave.systems.programs.machine.clock import TIME, set_zone
+from conclave.systems.programs.machine.console import CONSOLE, TERMINAL, read_line
+from conclave.systems.programs.machine.event_loop import adjust_timers
+from conclave.systems.programs.machine.file_control import FCNTL, lock_section
+from conclave.systems.programs.machine.files import FILES, adjust_shutil, adjust_streams
+from conclave.systems.programs.machine.observed import OBSERVERS
+from conclave.systems.programs.machine.polling import SELECT, adjust_selectors
+from conclave.systems.programs.machine.scheduler import (
     Machine,
     current,
     is_users,
@@ -45,9 +45,9 @@ from conclave.programs.machine.scheduler import (
     refuse,
     shown,
 )
-from conclave.programs.machine.sockets import SOCKET
-from conclave.programs.machine.threads import THREAD, Sentinels, set_generator_hooks
-from conclave.programs.machine.tls import SSL
+from conclave.systems.programs.machine.sockets import SOCKET
+from conclave.systems.programs.machine.threads import THREAD, Sentinels, set_generator_hooks
+from conclave.systems.programs.machine.tls import SSL
 
 _SHARED = """
 __future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc _colorize _contextvars _csv _hashlib

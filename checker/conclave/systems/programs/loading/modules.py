@@ -15,22 +15,32 @@ from functools import partial
 from types import CodeType, ModuleType
 from typing import Any
 
-from conclave.actors import rewriting
-from conclave.actors.import_draws import is_stdlib
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import Retuned, restart_watchdog, without_collector
-from conclave.programs.drivers import hooks as drivers
-from conclave.programs.identity.journal import Change, Journal
-from conclave.programs.loading import kernel, library, stand_ins, versions
-from conclave.programs.loading.at_import import ImportMachine, answering
-from conclave.programs.loading.code import compile_file, is_installed
-from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
-from conclave.programs.loading.environment import EnvironmentReads
-from conclave.programs.loading.importer import Importer
-from conclave.programs.machine import gaps
-from conclave.programs.machine.console import CONSOLE
-from conclave.programs.machine.scheduler import Impure, Machine, caught, current, fatal, is_alive, quiet, shown, using
-from conclave.programs.servers.mentions import mentions_in
+from conclave.systems.actors import rewriting
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import Retuned, restart_watchdog, without_collector
+from conclave.systems.programs.drivers import hooks as drivers
+from conclave.systems.programs.identity.journal import Change, Journal
+from conclave.systems.programs.loading import kernel, library, stand_ins, versions
+from conclave.systems.programs.loading.at_import import ImportMachine, answering
+from conclave.systems.programs.loading.code import compile_file, is_installed
+from conclave.systems.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
+from conclave.systems.programs.loading.environment import EnvironmentReads
+from conclave.systems.programs.loading.importer import Importer
+from conclave.systems.programs.machine import gaps
+from conclave.systems.programs.machine.console import CONSOLE
+from conclave.systems.programs.machine.scheduler import (
+    Impure,
+    Machine,
+    caught,
+    current,
+    fatal,
+    is_alive,
+    quiet,
+    shown,
+    using,
+)
+from conclave.systems.programs.servers.mentions import mentions_in
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
 _SETTINGS = (int, float, str, bytes, tuple, list, dict, set, type(None))

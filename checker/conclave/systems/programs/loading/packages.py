@@ -12,10 +12,10 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
-from conclave.programs import departures
-from conclave.programs.loading import kernel
-from conclave.programs.machine.clock import WALL
-from conclave.programs.machine.scheduler import current, of_process
+from conclave.systems.programs import departures
+from conclave.systems.programs.loading import kernel
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.machine.scheduler import current, of_process
 
 
 @cache

@@ -6,8 +6,8 @@ import datetime
 from collections.abc import Callable
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import current
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import current
 
 _CONVERTED = ("date", "datetime", "time")
 

@@ -5,7 +5,7 @@ import sys
 from types import FunctionType, ModuleType
 from typing import Any
 
-from conclave.programs.loading import library
+from conclave.systems.programs.loading import library
 
 _DATA = (int, float, str, bytes, tuple, frozenset, type(None))
 

@@ -3,8 +3,8 @@
 import re
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import current
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import current
 
 _HEX_DIGITS = re.compile(r"[0-9A-Fa-f]{4}")
 

@@ -8,8 +8,8 @@ from types import ModuleType
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.programs.loading.packages import installed_version
-from conclave.programs.machine.scheduler import caller, current
+from conclave.systems.programs.loading.packages import installed_version
+from conclave.systems.programs.machine.scheduler import caller, current
 
 
 class Versions(NamedTuple):

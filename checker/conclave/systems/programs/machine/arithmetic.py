@@ -11,11 +11,11 @@ import calendar
 from dataclasses import dataclass
 from typing import Any
 
-from conclave.actors.rewriting import HIDDEN
-from conclave.programs.compared import NEVER, UNITS, Site
-from conclave.programs.machine import traits
-from conclave.programs.machine.clock import UPTIME, WALL
-from conclave.programs.machine.scheduler import Machine
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs.compared import NEVER, UNITS, Site
+from conclave.systems.programs.machine import traits
+from conclave.systems.programs.machine.clock import UPTIME, WALL
+from conclave.systems.programs.machine.scheduler import Machine
 
 _ORDER, _PLUS, _MINUS, _PERIOD = range(1, 5)
 _ORDERINGS = (ast.Lt, ast.LtE, ast.Gt, ast.GtE)

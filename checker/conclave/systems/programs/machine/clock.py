@@ -19,11 +19,19 @@ from calendar import timegm
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
-from conclave.programs import departures
-from conclave.programs.machine import traits
-from conclave.programs.machine.scheduler import OVERSHOOT, Machine, caller, current, is_own_code, of_process, refuse
-from conclave.programs.machine.spinning import note_reading, yield_processor
-from conclave.programs.machine.timeouts import require_seconds
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine import traits
+from conclave.systems.programs.machine.scheduler import (
+    OVERSHOOT,
+    Machine,
+    caller,
+    current,
+    is_own_code,
+    of_process,
+    refuse,
+)
+from conclave.systems.programs.machine.spinning import note_reading, yield_processor
+from conclave.systems.programs.machine.timeouts import require_seconds
 
 T = TypeVar("T")
 

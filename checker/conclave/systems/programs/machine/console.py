@@ -6,8 +6,8 @@ import sys
 from collections.abc import Iterable
 from typing import Any, NoReturn
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import current, of_process, refuse
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import current, of_process, refuse
 
 
 def read_terminal(*arguments: Any) -> NoReturn:

@@ -12,9 +12,9 @@ from types import FrameType
 from typing import Any
 
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.programs.machine.file_system import FileSystem, Place
-from conclave.programs.machine.scheduler import current, may_preempt, of_process, refuse
-from conclave.programs.machine.volume import O_PATH, Offset, Unread, os_error
+from conclave.systems.programs.machine.file_system import FileSystem, Place
+from conclave.systems.programs.machine.scheduler import current, may_preempt, of_process, refuse
+from conclave.systems.programs.machine.volume import O_PATH, Offset, Unread, os_error
 
 STANDARD_STREAMS = range(3)
 

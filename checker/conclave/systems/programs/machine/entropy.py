@@ -8,11 +8,11 @@ import hashlib
 import sys
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.programs import departures
-from conclave.programs.machine.descriptors import integer
-from conclave.programs.machine.scheduler import Draw, frames_of, of_process, refuse
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.descriptors import integer
+from conclave.systems.programs.machine.scheduler import Draw, frames_of, of_process, refuse
 
 _WIDEST_RANGE = 5000
 """Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, also for an id."""

@@ -11,9 +11,9 @@ from bisect import bisect_right, insort
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.clock import Instant
-from conclave.programs.machine.scheduler import Unshown, current
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.clock import Instant
+from conclave.systems.programs.machine.scheduler import Unshown, current
 
 _FEW_TIES = 2
 """Up to this many timers of a tick, the later may fire in any round. Of more, it waits until the loop is idle."""

@@ -8,7 +8,7 @@ import math
 import os
 from typing import Any
 
-from conclave.programs.machine.descriptors import (
+from conclave.systems.programs.machine.descriptors import (
     OpenFile,
     claim,
     descriptor_of,
@@ -18,10 +18,10 @@ from conclave.programs.machine.descriptors import (
     system,
     usable,
 )
-from conclave.programs.machine.files import is_inheritable, set_inheritable
-from conclave.programs.machine.locks import OF_PROCESS, WHOLE
-from conclave.programs.machine.scheduler import current, is_alive, refuse
-from conclave.programs.machine.volume import O_PATH, os_error
+from conclave.systems.programs.machine.files import is_inheritable, set_inheritable
+from conclave.systems.programs.machine.locks import OF_PROCESS, WHOLE
+from conclave.systems.programs.machine.scheduler import current, is_alive, refuse
+from conclave.systems.programs.machine.volume import O_PATH, os_error
 
 _CHANGEABLE = os.O_APPEND | os.O_NONBLOCK
 _ONLY_AT_OPEN = os.O_CREAT | os.O_EXCL | os.O_TRUNC | os.O_NOCTTY | os.O_CLOEXEC

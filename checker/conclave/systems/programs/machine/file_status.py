@@ -8,8 +8,8 @@ import sys
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.descriptors import (
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.descriptors import (
     Naming,
     OpenFile,
     as_path,
@@ -20,10 +20,10 @@ from conclave.programs.machine.descriptors import (
     resource_of,
     system,
 )
-from conclave.programs.machine.file_system import INODES, TIMES
-from conclave.programs.machine.orders import choose_order
-from conclave.programs.machine.scheduler import Phrase, caller, current, frames_of, is_users
-from conclave.programs.machine.volume import Status
+from conclave.systems.programs.machine.file_system import INODES, TIMES
+from conclave.systems.programs.machine.orders import choose_order
+from conclave.systems.programs.machine.scheduler import Phrase, caller, current, frames_of, is_users
+from conclave.systems.programs.machine.volume import Status
 
 USER = 1
 """The number of the user of all processes, and of its group."""

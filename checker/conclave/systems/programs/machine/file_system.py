@@ -15,14 +15,14 @@ from contextlib import suppress
 from traceback import walk_stack
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine import pids
-from conclave.programs.machine.clock import TIME
-from conclave.programs.machine.packets import FileCall, FileResult
-from conclave.programs.machine.real_files import INSTALLED, USUAL, RealFiles, is_below
-from conclave.programs.machine.scheduler import Machine, current, frames_of, of_process, refuse
-from conclave.programs.machine.volume import Caller, Content, Crossing, Unread, Unsupported, Volume, os_error
-from conclave.programs.program import SHARED_PARTY, shared_directory
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine.clock import TIME
+from conclave.systems.programs.machine.packets import FileCall, FileResult
+from conclave.systems.programs.machine.real_files import INSTALLED, USUAL, RealFiles, is_below
+from conclave.systems.programs.machine.scheduler import Machine, current, frames_of, of_process, refuse
+from conclave.systems.programs.machine.volume import Caller, Content, Crossing, Unread, Unsupported, Volume, os_error
+from conclave.systems.programs.program import SHARED_PARTY, shared_directory
 
 TIMES = "times of files"
 INODES = "numbers of files"

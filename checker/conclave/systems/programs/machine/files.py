@@ -13,8 +13,8 @@ from functools import cache
 from typing import Any, NoReturn
 
 from conclave.base.errors import Position
-from conclave.programs import departures
-from conclave.programs.machine.descriptors import (
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.descriptors import (
     STANDARD_STREAMS,
     Naming,
     OpenFile,
@@ -32,11 +32,11 @@ from conclave.programs.machine.descriptors import (
     system,
     usable,
 )
-from conclave.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
-from conclave.programs.machine.file_system import TIMES
-from conclave.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
-from conclave.programs.machine.volume import O_PATH, Unread
-from conclave.programs.machine.volume import os_error as os_error
+from conclave.systems.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
+from conclave.systems.programs.machine.file_system import TIMES
+from conclave.systems.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
+from conclave.systems.programs.machine.volume import O_PATH, Unread
+from conclave.systems.programs.machine.volume import os_error as os_error
 
 _VARIANTS = """
 FACCESSAT FCHDIR FCHMOD FCHMODAT FCHOWN FCHOWNAT FSTATAT FTRUNCATE FUTIMENS LINKAT MKDIRAT OPENAT READLINKAT RENAMEAT

@@ -16,17 +16,24 @@ from traceback import walk_tb
 from types import FunctionType, ModuleType, TracebackType
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib
-from conclave.actors.rewriting import HIDDEN
 from conclave.base.errors import ModelMistake
-from conclave.programs.machine.scheduler import Machine, caught, frames_of, is_alive, note_swallowed, position_in
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs.machine.scheduler import (
+    Machine,
+    caught,
+    frames_of,
+    is_alive,
+    note_swallowed,
+    position_in,
+)
 
 _ERRORS = (AttributeError, TypeError, RuntimeError, LookupError, NameError, AssertionError)
 """``NotImplementedError`` is a ``RuntimeError``."""
 _MARK = "the virtual "
 """Begins the qualified name of each virtual function, which Python puts first in an error about arguments."""
 _MACHINE = os.path.dirname(__file__)
-_PACKAGES = ("conclave.programs.machine.", "conclave.programs.loading.")
+_PACKAGES = ("conclave.systems.programs.machine.", "conclave.systems.programs.loading.")
 _RAISES = {dis.opmap["RAISE_VARARGS"], dis.opmap["RERAISE"]}
 _ORDINARY_METHODS = ("__init__", "__new__", "__enter__")
 _REMEDY = "replace that in main, or make the call in another way"

@@ -9,8 +9,8 @@ from collections.abc import Hashable
 from functools import partial
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.endpoints import (
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.endpoints import (
     ANY_HOST,
     LOOPBACK,
     Endpoint,
@@ -19,8 +19,8 @@ from conclave.programs.machine.endpoints import (
     is_loopback,
     is_multicast,
 )
-from conclave.programs.machine.packets import Datagram, Held, Segment
-from conclave.programs.machine.peers import (
+from conclave.systems.programs.machine.packets import Datagram, Held, Segment
+from conclave.systems.programs.machine.peers import (
     CONNECTED_UDP,
     CONNECTS,
     Status,
@@ -29,13 +29,13 @@ from conclave.programs.machine.peers import (
     may_lose_segment,
     status_of,
 )
-from conclave.programs.machine.polling import Epoll
-from conclave.programs.machine.ports import Ports, port_of
-from conclave.programs.machine.scheduler import Machine, Mishap, Phrase, Unlisted, Unshown, lowest_free
-from conclave.programs.machine.socket_options import BUFFER, resets_on_close
-from conclave.programs.machine.spinning import note_polling
-from conclave.programs.machine.volume import os_error
-from conclave.programs.servers.server import Server
+from conclave.systems.programs.machine.polling import Epoll
+from conclave.systems.programs.machine.ports import Ports, port_of
+from conclave.systems.programs.machine.scheduler import Machine, Mishap, Phrase, Unlisted, Unshown, lowest_free
+from conclave.systems.programs.machine.socket_options import BUFFER, resets_on_close
+from conclave.systems.programs.machine.spinning import note_polling
+from conclave.systems.programs.machine.volume import os_error
+from conclave.systems.programs.servers.server import Server
 
 _MAX_DATAGRAM = 65_507
 _DATAGRAM_OVERHEAD = 1536

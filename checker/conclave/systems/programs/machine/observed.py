@@ -10,12 +10,12 @@ import ast
 from copy import deepcopy
 from typing import Any
 
-from conclave.actors.rewriting import HIDDEN
-from conclave.programs.machine.arithmetic import observe_operator, operand
-from conclave.programs.machine.clock import as_number
-from conclave.programs.machine.scheduler import notice_exception
-from conclave.programs.machine.set_order import READER_NAMES, ordered, ordered_for, popping
-from conclave.programs.machine.spinning import next_round
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.programs.machine.arithmetic import observe_operator, operand
+from conclave.systems.programs.machine.clock import as_number
+from conclave.systems.programs.machine.scheduler import notice_exception
+from conclave.systems.programs.machine.set_order import READER_NAMES, ordered, ordered_for, popping
+from conclave.systems.programs.machine.spinning import next_round
 
 OBSERVERS: dict[str, Any] = {
     HIDDEN + helper.__name__: helper

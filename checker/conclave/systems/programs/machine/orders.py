@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from itertools import permutations
 from typing import Any, TypeVar
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Phrase
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Phrase
 
 MAX_PERMUTED = 4
 

@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from enum import Enum
 from typing import Any
 
-from conclave.actors.config import ActorConfig
 from conclave.language.partitions import Topology
-from conclave.programs.world import World
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.programs.world import World
 
 CONNECTS = "connects"
 """The feature of programs that open TCP connections. The shared directory uses the same links. No rule reads it."""

@@ -6,11 +6,11 @@ import errno
 import posixpath
 import re
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import of_process, refuse
-from conclave.programs.machine.signals import raise_signal
-from conclave.programs.machine.traits import FIRST_PID, getpid
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import of_process, refuse
+from conclave.systems.programs.machine.signals import raise_signal
+from conclave.systems.programs.machine.traits import FIRST_PID, getpid
+from conclave.systems.programs.machine.volume import os_error
 
 REGISTER = "register_pid"
 FIND = "find_pid"

@@ -7,10 +7,10 @@ import operator
 from collections.abc import Iterable
 from typing import Any
 
-from conclave.programs.machine.endpoints import Endpoint
-from conclave.programs.machine.scheduler import current, of_process
-from conclave.programs.machine.timeouts import require_seconds
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs.machine.endpoints import Endpoint
+from conclave.systems.programs.machine.scheduler import current, of_process
+from conclave.systems.programs.machine.timeouts import require_seconds
+from conclave.systems.programs.machine.volume import os_error
 
 IN, PRI, OUT, ERR, HUP, NVAL = (1 << bit for bit in range(6))
 RDNORM = 0x40

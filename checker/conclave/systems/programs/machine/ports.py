@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 from _socket import SO_REUSEADDR
 
-from conclave.programs.machine.endpoints import (
+from conclave.systems.programs.machine.endpoints import (
     ANY_HOST,
     LOOPBACK,
     Address,
@@ -15,10 +15,10 @@ from conclave.programs.machine.endpoints import (
     is_multicast,
     is_numeric,
 )
-from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
-from conclave.programs.machine.socket_options import SO_REUSEPORT
-from conclave.programs.machine.spinning import note_polling
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
+from conclave.systems.programs.machine.socket_options import SO_REUSEPORT
+from conclave.systems.programs.machine.spinning import note_polling
+from conclave.systems.programs.machine.volume import os_error
 
 _EPHEMERAL = 61_000
 _PORTS_EACH = 200

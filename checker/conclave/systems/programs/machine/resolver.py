@@ -7,9 +7,9 @@ import operator
 import re
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
-from conclave.programs.machine.scheduler import Machine, of_process, refuse
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
+from conclave.systems.programs.machine.scheduler import Machine, of_process, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}

@@ -21,12 +21,12 @@ from typing import Any, NoReturn
 from greenlet import GreenletExit, getcurrent, greenlet
 from greenlet import error as GreenletError
 
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import StepAborted
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
-from conclave.programs import departures
-from conclave.programs.world import World
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import StepAborted
+from conclave.systems.programs import departures
+from conclave.systems.programs.world import World
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000

@@ -9,8 +9,8 @@ from __future__ import annotations
 from itertools import combinations
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Draw, Machine
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Draw, Machine
 
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried."""

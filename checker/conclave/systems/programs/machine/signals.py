@@ -6,9 +6,9 @@ import sys
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.programs.machine.scheduler import MAIN_THREAD, caller, current, frames_of, of_process
-from conclave.programs.machine.threads import get_ident
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs.machine.scheduler import MAIN_THREAD, caller, current, frames_of, of_process
+from conclave.systems.programs.machine.threads import get_ident
+from conclave.systems.programs.machine.volume import os_error
 
 _FATAL = {signal.Signals[f"SIG{name}"] for name in ("ABRT", "ALRM", "HUP", "KILL", "QUIT", "TERM", "USR1", "USR2")}
 """Without a handler, these end a process of Python."""

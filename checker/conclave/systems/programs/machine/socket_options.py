@@ -9,9 +9,9 @@ import struct
 from _socket import IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, SOL_SOCKET
 from typing import Any, NoReturn
 
-from conclave.programs.machine.endpoints import Endpoint
-from conclave.programs.machine.scheduler import refuse
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs.machine.endpoints import Endpoint
+from conclave.systems.programs.machine.scheduler import refuse
+from conclave.systems.programs.machine.volume import os_error
 
 SO_REUSEPORT = getattr(_socket, "SO_REUSEPORT", -1)
 _INT = struct.Struct("i")

@@ -9,13 +9,13 @@ import sys
 from collections.abc import Iterable
 from typing import Any
 
-from conclave.programs.machine.descriptors import as_bytes
-from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
-from conclave.programs.machine.finalizers import track
-from conclave.programs.machine.network import Network, require_permission
-from conclave.programs.machine.ports import port_of
-from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
-from conclave.programs.machine.scheduler import (
+from conclave.systems.programs.machine.descriptors import as_bytes
+from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
+from conclave.systems.programs.machine.finalizers import track
+from conclave.systems.programs.machine.network import Network, require_permission
+from conclave.systems.programs.machine.ports import port_of
+from conclave.systems.programs.machine.resolver import RESOLVER, address_of, shown_address
+from conclave.systems.programs.machine.scheduler import (
     Machine,
     current,
     is_alive,
@@ -24,10 +24,10 @@ from conclave.programs.machine.scheduler import (
     of_process,
     refuse,
 )
-from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
-from conclave.programs.machine.spinning import note_failure, note_polling
-from conclave.programs.machine.timeouts import require_seconds
-from conclave.programs.machine.volume import os_error
+from conclave.systems.programs.machine.socket_options import get_option, kernel_timeout, set_option
+from conclave.systems.programs.machine.spinning import note_failure, note_polling
+from conclave.systems.programs.machine.timeouts import require_seconds
+from conclave.systems.programs.machine.volume import os_error
 
 _PROTOCOLS = {_socket.SOCK_STREAM: "tcp", _socket.SOCK_DGRAM: "udp"}
 _NONBLOCK = getattr(_socket, "SOCK_NONBLOCK", 0)

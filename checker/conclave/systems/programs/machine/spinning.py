@@ -7,9 +7,9 @@ from collections.abc import Hashable
 
 from greenlet import greenlet
 
-from conclave.actors.frames import UnreadableState
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Machine, Spin, Thread, current, is_suspendable
+from conclave.systems.actors.frames import UnreadableState
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Machine, Spin, Thread, current, is_suspendable
 
 _FIRST_LOOK = 64
 """The rounds after which the state is read. For a loop that makes progress, the next look comes ever later."""

@@ -9,8 +9,16 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
-from conclave.programs.machine.scheduler import MAIN_THREAD, NOISE, Machine, current, is_alive, of_process, refuse
-from conclave.programs.machine.timeouts import require_seconds
+from conclave.systems.programs.machine.scheduler import (
+    MAIN_THREAD,
+    NOISE,
+    Machine,
+    current,
+    is_alive,
+    of_process,
+    refuse,
+)
+from conclave.systems.programs.machine.timeouts import require_seconds
 
 _ADDRESS = "0x7f0000000000"
 """What the text of a lock shows. The real address would make equal states differ."""

@@ -6,8 +6,8 @@ import os
 import ssl
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import of_process, refuse
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import of_process, refuse
 
 _BUNDLE_VARIABLES = ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE")
 

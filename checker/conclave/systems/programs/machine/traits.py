@@ -9,9 +9,9 @@ import hashlib
 import sys
 from typing import Any
 
-from conclave.actors.import_draws import is_stdlib
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Machine, Phrase, Unlisted, is_own_code, of_process
+from conclave.systems.actors.import_draws import is_stdlib
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Machine, Phrase, Unlisted, is_own_code, of_process
 
 OWN_UPTIME = "uptime as a number"
 SKEWED = "skewed wall clocks"

@@ -7,7 +7,7 @@ import pwd
 from collections.abc import Sequence
 from typing import Any
 
-from conclave.programs.machine.file_status import USER
+from conclave.systems.programs.machine.file_status import USER
 
 NAME = "user"
 _NAMES = {0: "root", USER: NAME}

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from conclave.programs.machine.locks import OF_PROCESS, WHOLE, Lock, Locks, with_lock, without
-from conclave.programs.machine.real_files import RealFiles, is_below
-from conclave.programs.machine.scheduler import lowest_free
+from conclave.systems.programs.machine.locks import OF_PROCESS, WHOLE, Lock, Locks, with_lock, without
+from conclave.systems.programs.machine.real_files import RealFiles, is_below
+from conclave.systems.programs.machine.scheduler import lowest_free
 
 LONG_AGO = 1_600_000_000 * 10**9
 """The times of what no process has touched, in nanoseconds."""

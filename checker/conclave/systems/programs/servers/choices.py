@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 
-from conclave.programs.machine.orders import Item, choose_order
-from conclave.programs.machine.scheduler import Phrase, Unshown
-from conclave.programs.servers.server import Server
+from conclave.systems.programs.machine.orders import Item, choose_order
+from conclave.systems.programs.machine.scheduler import Phrase, Unshown
+from conclave.systems.programs.servers.server import Server
 
 
 def in_any_order(server: Server, items: Sequence[Item], what: str) -> list[Item]:

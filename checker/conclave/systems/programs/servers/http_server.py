@@ -8,7 +8,7 @@ from urllib.parse import parse_qsl, unquote
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import position_of
-from conclave.programs.servers.server import Connection, Server
+from conclave.systems.programs.servers.server import Connection, Server
 
 _REQUEST_LINE = re.compile(rb"([A-Z]+) (\S+) HTTP/1\.([01])\r\n")
 _STATUS_LINE = re.compile(rb"HTTP/1\.[01] (\d+ [^\r]*)\r\n")

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Mapping
 
-from conclave.programs.servers.kubernetes_objects import Json, Unsupported
+from conclave.systems.programs.servers.kubernetes_objects import Json, Unsupported
 
 _GROUP = "coordination.k8s.io"
 _GROUP_VERSION = {"groupVersion": f"{_GROUP}/v1", "version": "v1"}

@@ -7,15 +7,15 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any, ClassVar, cast
 
-from conclave.programs import departures
-from conclave.programs.machine.clock import WALL
-from conclave.programs.servers import kubernetes_objects as objects
-from conclave.programs.servers.choices import choose_among, in_any_order
-from conclave.programs.servers.http_server import HttpRequest, HttpServer
-from conclave.programs.servers.kubernetes_objects import Failure, Json, Resource, bad_request, invalid
-from conclave.programs.servers.kubernetes_queries import DISCOVERY, conditions_of
-from conclave.programs.servers.mentions import CREATION_TIME
-from conclave.programs.servers.wall_time import wall_time
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.servers import kubernetes_objects as objects
+from conclave.systems.programs.servers.choices import choose_among, in_any_order
+from conclave.systems.programs.servers.http_server import HttpRequest, HttpServer
+from conclave.systems.programs.servers.kubernetes_objects import Failure, Json, Resource, bad_request, invalid
+from conclave.systems.programs.servers.kubernetes_queries import DISCOVERY, conditions_of
+from conclave.systems.programs.servers.mentions import CREATION_TIME
+from conclave.systems.programs.servers.wall_time import wall_time
 
 _ROUTE = re.compile(r"(?P<group>.+?/v1)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>\w+)(?:/(?P<name>[^/]+))?/?")
 _HOST = "10.96.0.1"

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
-from conclave.actors.config import ActorConfig
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.programs.servers.server import Server
-from conclave.programs.world import World
+from conclave.systems.actors.config import ActorConfig
+from conclave.systems.programs.servers.server import Server
+from conclave.systems.programs.world import World
 
 _WELL_KNOWN = {
     2181: ("zookeeper", "ZooKeeperServer"),

@@ -16,7 +16,7 @@ from fakeredis._helpers import NoResponse, SimpleError, SimpleString
 from fakeredis._socket._fakesocket import FakeSocket
 
 from conclave.base.errors import ModelMistake
-from conclave.programs.servers import redis_coverage as coverage
+from conclave.systems.programs.servers import redis_coverage as coverage
 
 _READERS: dict[bytes, tuple[bytes, Callable[[Any], Any]]] = {
     b"hash": (b"HSET", lambda value: chain(*value.items())),

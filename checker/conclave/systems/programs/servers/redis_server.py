@@ -6,13 +6,13 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.programs import departures
-from conclave.programs.compared import STORE
-from conclave.programs.machine.arithmetic import unit_of_wall_time
-from conclave.programs.servers.choices import choose_among, in_any_order
-from conclave.programs.servers.mentions import STATISTIC
-from conclave.programs.servers.server import Connection, Server
-from conclave.programs.servers.wall_time import wall_time
+from conclave.systems.programs import departures
+from conclave.systems.programs.compared import STORE
+from conclave.systems.programs.machine.arithmetic import unit_of_wall_time
+from conclave.systems.programs.servers.choices import choose_among, in_any_order
+from conclave.systems.programs.servers.mentions import STATISTIC
+from conclave.systems.programs.servers.server import Connection, Server
+from conclave.systems.programs.servers.wall_time import wall_time
 
 _NUMBER = re.compile(rb"\b\d+(?:\.\d+)?\b")
 _HEADER = re.compile(rb"[*$](\d+)\r\n")
@@ -209,13 +209,13 @@ def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
 
 def _commands() -> Any:
     try:
-        return import_module("conclave.programs.servers.redis_commands")
+        return import_module("conclave.systems.programs.servers.redis_commands")
     except ImportError as error:
         remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.*'"
         raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
-    from conclave.actors.process import unwatched  # every model imports this module, and few need that one
+    from conclave.systems.actors.process import unwatched  # every model imports this module, and few need that one
 
     return unwatched(function, *arguments)

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar, NoReturn
 
-from conclave.actors.actor import Actor
 from conclave.base.errors import ModelMistake
+from conclave.systems.actors.actor import Actor
 
 Connection = tuple[int, int]
 """The client's process, and its number of the connection."""

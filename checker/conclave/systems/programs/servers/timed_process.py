@@ -3,11 +3,11 @@
 from collections.abc import Hashable
 from typing import Any
 
-from conclave.actors.process import ActorMove, EventKind, MachineView, unwatched
-from conclave.actors.snapshot import Snapshot
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine.traits import SKEWED, choose_skew
-from conclave.programs.process import ServerProcess
+from conclave.systems.actors.process import ActorMove, EventKind, MachineView, unwatched
+from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine.traits import SKEWED, choose_skew
+from conclave.systems.programs.process import ServerProcess
 
 
 class TimedServerProcess(ServerProcess):

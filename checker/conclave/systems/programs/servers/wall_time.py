@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from conclave.programs.config import clock_feature
-from conclave.programs.machine.clock import WALL
-from conclave.programs.machine.traits import SKEWED
-from conclave.programs.servers.server import Server
+from conclave.systems.programs.config import clock_feature
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.machine.traits import SKEWED
+from conclave.systems.programs.servers.server import Server
 
 _MAX_OVERSHOOT = 400
 

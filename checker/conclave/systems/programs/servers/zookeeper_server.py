@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from functools import partial
 from typing import ClassVar
 
-from conclave.programs import departures
-from conclave.programs.machine.scheduler import Unlisted
-from conclave.programs.servers import zookeeper_wire as wire
-from conclave.programs.servers.choices import choose_among, in_any_order
-from conclave.programs.servers.server import Connection, Server
-from conclave.programs.servers.zookeeper_tree import Rejected, Transaction, Znode
-from conclave.programs.servers.zookeeper_wire import Code, Event, Operation, Reader, Request, pack, sized
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.scheduler import Unlisted
+from conclave.systems.programs.servers import zookeeper_wire as wire
+from conclave.systems.programs.servers.choices import choose_among, in_any_order
+from conclave.systems.programs.servers.server import Connection, Server
+from conclave.systems.programs.servers.zookeeper_tree import Rejected, Transaction, Znode
+from conclave.systems.programs.servers.zookeeper_wire import Code, Event, Operation, Reader, Request, pack, sized
 
 _CREATES = (Operation.create, Operation.create2)
 _IN_MULTI = (*_CREATES, Operation.delete, Operation.set, Operation.check)

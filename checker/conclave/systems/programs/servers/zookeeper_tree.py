@@ -4,7 +4,7 @@ import posixpath
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from conclave.programs.servers.zookeeper_wire import (
+from conclave.systems.programs.servers.zookeeper_wire import (
     ANY_VERSION,
     EPHEMERAL,
     OPEN_ACL,

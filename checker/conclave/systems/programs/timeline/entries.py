@@ -14,25 +14,25 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
 
-from conclave.actors.local import MoveOutcome
-from conclave.actors.process import EventKind
-from conclave.actors.steps import choice_lines
 from conclave.base.errors import Position
 from conclave.language.model import RuleAction
-from conclave.programs.config import ProgramConfig
-from conclave.programs.machine.packets import FileCall, Reset, Segment
-from conclave.programs.machine.scheduler import Mishap, Unlisted
-from conclave.programs.program import Program
-from conclave.programs.timeline.faults import ARMING, describe_fault, is_crash
-from conclave.programs.timeline.folding import fold
-from conclave.programs.timeline.holdings import is_store
-from conclave.programs.timeline.moments import Letter, Moment, Standings, is_request, moments_of, system_of
-from conclave.programs.timeline.observation import Note, Site, observe
-from conclave.programs.timeline.payloads import Payloads, with_plain_times, with_short_ids
-from conclave.runs.arrows import MessageOutcome
-from conclave.runs.timeline import Direction, Entry, Standing, Timeline, format_seconds
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and, printable
+from conclave.semantics.traces.arrows import MessageOutcome
+from conclave.semantics.traces.timeline import Direction, Entry, Standing, Timeline, format_seconds
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and, printable
+from conclave.systems.actors.local import MoveOutcome
+from conclave.systems.actors.process import EventKind
+from conclave.systems.actors.steps import choice_lines
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.machine.packets import FileCall, Reset, Segment
+from conclave.systems.programs.machine.scheduler import Mishap, Unlisted
+from conclave.systems.programs.program import Program
+from conclave.systems.programs.timeline.faults import ARMING, describe_fault, is_crash
+from conclave.systems.programs.timeline.folding import fold
+from conclave.systems.programs.timeline.holdings import is_store
+from conclave.systems.programs.timeline.moments import Letter, Moment, Standings, is_request, moments_of, system_of
+from conclave.systems.programs.timeline.observation import Note, Site, observe
+from conclave.systems.programs.timeline.payloads import Payloads, with_plain_times, with_short_ids
 
 TIME_PASSES = "time passes"
 _TRACED_IN_FULL = 200

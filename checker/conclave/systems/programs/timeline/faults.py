@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from conclave.language.model import RuleAction
 from conclave.language.partitions import side_of
-from conclave.programs.model import ProgramSystem
-from conclave.programs.timeline.moments import Moment
-from conclave.runs.timeline import format_seconds
-from conclave.runs.trace_text import doc_summary, format_step, join_with_and
+from conclave.semantics.traces.timeline import format_seconds
+from conclave.semantics.traces.trace_text import doc_summary, format_step, join_with_and
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.timeline.moments import Moment
 
 ARMING = ("lose_segment", "preemption")
 """Faults that only allow the next move of a process to choose that they strike."""

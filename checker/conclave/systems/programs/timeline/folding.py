@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
 from itertools import groupby
 
-from conclave.runs.timeline import Entry
+from conclave.semantics.traces.timeline import Entry
 
 _SHORT = 12
 """A timeline of up to so many entries is shown in full."""

@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from conclave.programs.program import SharedDirectory
-from conclave.programs.servers.kubernetes_server import KubernetesServer
-from conclave.programs.servers.postgres.server import PostgresServer
-from conclave.programs.servers.redis_server import RedisServer
-from conclave.programs.servers.zookeeper_server import ZooKeeperServer, process_of_session
+from conclave.systems.programs.program import SharedDirectory
+from conclave.systems.programs.servers.kubernetes_server import KubernetesServer
+from conclave.systems.programs.servers.postgres.server import PostgresServer
+from conclave.systems.programs.servers.redis_server import RedisServer
+from conclave.systems.programs.servers.zookeeper_server import ZooKeeperServer, process_of_session
 
 EXPIRES = "expires"
 

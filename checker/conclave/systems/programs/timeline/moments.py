@@ -9,19 +9,19 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.actors.local import LocalState, MoveOutcome
-from conclave.actors.process import EventKind
-from conclave.actors.steps import outcome_of
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.rules import Timing
-from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Segment
-from conclave.programs.model import ProgramSystem
-from conclave.programs.servers.postgres import wire
-from conclave.programs.servers.postgres.server import PostgresServer
-from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
-from conclave.runs.timeline import Standing
-from conclave.runs.trace import Trace, TraceStep
+from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.semantics.traces.timeline import Standing
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.systems.actors.local import LocalState, MoveOutcome
+from conclave.systems.actors.process import EventKind
+from conclave.systems.actors.steps import outcome_of
+from conclave.systems.programs.machine.packets import Datagram, FileCall, FileResult, Segment
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.servers.postgres import wire
+from conclave.systems.programs.servers.postgres.server import PostgresServer
 
 _BEGIN = wire.message(b"C", b"BEGIN\0")
 

@@ -14,25 +14,25 @@ from dataclasses import dataclass, field
 from types import FrameType
 from typing import Any, NamedTuple
 
-from conclave.actors.formatting import flatten, format_state
-from conclave.actors.local import Behavior, LocalState
-from conclave.actors.process import CheckedProcess, EventKind
-from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import StepAborted, capture_output
 from conclave.base.deadline import GaveUp, check_deadlines
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.tables import ROW_LOCK
-from conclave.programs.formatting import format_files, format_option
-from conclave.programs.machine.clock import UPTIME
-from conclave.programs.machine.packets import Segment
-from conclave.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
-from conclave.programs.machine.traits import uptime_offset
-from conclave.programs.process import ProgramProcess
-from conclave.programs.timeline.calling_line import calling_line
-from conclave.programs.timeline.holdings import EXPIRES, Holding, holdings_of, is_store
-from conclave.programs.timeline.moments import Moment
-from conclave.programs.timeline.payloads import with_own_times
+from conclave.systems.actors.formatting import flatten, format_state
+from conclave.systems.actors.local import Behavior, LocalState
+from conclave.systems.actors.process import CheckedProcess, EventKind
+from conclave.systems.actors.rewriting import HIDDEN
+from conclave.systems.actors.sandbox import StepAborted, capture_output
+from conclave.systems.programs.formatting import format_files, format_option
+from conclave.systems.programs.machine.clock import UPTIME
+from conclave.systems.programs.machine.packets import Segment
+from conclave.systems.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
+from conclave.systems.programs.machine.traits import uptime_offset
+from conclave.systems.programs.process import ProgramProcess
+from conclave.systems.programs.timeline.calling_line import calling_line
+from conclave.systems.programs.timeline.holdings import EXPIRES, Holding, holdings_of, is_store
+from conclave.systems.programs.timeline.moments import Moment
+from conclave.systems.programs.timeline.payloads import with_own_times
 
 _CONTROL_FLOW = ("StopIteration", "StopAsyncIteration", "CancelledError", "ImportError", "ModuleNotFoundError")
 """Exceptions that tell nothing about a run."""

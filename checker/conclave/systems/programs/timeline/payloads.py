@@ -6,19 +6,19 @@ import re
 from collections.abc import Sequence
 from datetime import UTC, datetime
 
-from conclave.programs.config import ProgramConfig
-from conclave.programs.formatting import format_bytes, format_packet
-from conclave.programs.machine.clock import WALL
-from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Segment
-from conclave.programs.machine.volume import Opened
-from conclave.programs.servers.http_server import HttpServer
-from conclave.programs.servers.kubernetes_server import KubernetesServer
-from conclave.programs.servers.postgres.server import PostgresServer
-from conclave.programs.servers.postgres.wire import Conversation
-from conclave.programs.servers.redis_server import RedisServer, split_commands
-from conclave.programs.servers.server import Server
-from conclave.programs.timeline.moments import Letter, Moment
-from conclave.runs.timeline import format_seconds
+from conclave.semantics.traces.timeline import format_seconds
+from conclave.systems.programs.config import ProgramConfig
+from conclave.systems.programs.formatting import format_bytes, format_packet
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.machine.packets import Datagram, FileCall, FileResult, Segment
+from conclave.systems.programs.machine.volume import Opened
+from conclave.systems.programs.servers.http_server import HttpServer
+from conclave.systems.programs.servers.kubernetes_server import KubernetesServer
+from conclave.systems.programs.servers.postgres.server import PostgresServer
+from conclave.systems.programs.servers.postgres.wire import Conversation
+from conclave.systems.programs.servers.redis_server import RedisServer, split_commands
+from conclave.systems.programs.servers.server import Server
+from conclave.systems.programs.timeline.moments import Letter, Moment
 
 _REDIS_GREETINGS = (b"HELLO", b"CLIENT", b"AUTH")
 _POSTGRES_GREETINGS = ("SSL?", "log in")

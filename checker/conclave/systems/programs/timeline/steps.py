@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from conclave.actors.steps import choice_lines
 from conclave.language.model import Rule, RuleAction
 from conclave.language.steps import Step
-from conclave.programs.model import ProgramSystem
-from conclave.programs.timeline.entries import TIME_PASSES, TimelineBuilder
-from conclave.programs.timeline.faults import Clause, describe_fault
-from conclave.programs.timeline.moments import Letter, Moment, Standings, process_of, ticks_of
-from conclave.programs.timeline.observation import Note, observe
-from conclave.runs.arrows import MessageOutcome
-from conclave.runs.timeline import Direction, Entry, Timeline, format_seconds
-from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import printable
+from conclave.semantics.traces.arrows import MessageOutcome
+from conclave.semantics.traces.timeline import Direction, Entry, Timeline, format_seconds
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import printable
+from conclave.systems.actors.steps import choice_lines
+from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.timeline.entries import TIME_PASSES, TimelineBuilder
+from conclave.systems.programs.timeline.faults import Clause, describe_fault
+from conclave.systems.programs.timeline.moments import Letter, Moment, Standings, process_of, ticks_of
+from conclave.systems.programs.timeline.observation import Note, observe
 
 _ROUTINE = {
     "on_start": "starts",

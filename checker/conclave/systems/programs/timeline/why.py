@@ -12,16 +12,16 @@ from conclave.language.model import RuleAction, State
 from conclave.language.properties import Property
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
-from conclave.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
-from conclave.programs.timeline.faults import Clause, describe_fault
-from conclave.programs.timeline.moments import Moment, Standings, moments_of, system_of, ticks_of, times_of
-from conclave.programs.timeline.payloads import Payloads, with_short_ids
-from conclave.runs.interpreter import Interpreter
-from conclave.runs.step_wording import StepWording
-from conclave.runs.subject import subject_of
-from conclave.runs.timeline import format_seconds
-from conclave.runs.trace import Trace
-from conclave.runs.trace_text import printable
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.step_wording import StepWording
+from conclave.semantics.traces.timeline import format_seconds
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import printable
+from conclave.systems.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
+from conclave.systems.programs.timeline.faults import Clause, describe_fault
+from conclave.systems.programs.timeline.moments import Moment, Standings, moments_of, system_of, ticks_of, times_of
+from conclave.systems.programs.timeline.payloads import Payloads, with_short_ids
 
 _MAX_STEPS = 300
 """A longer run is not repeated."""

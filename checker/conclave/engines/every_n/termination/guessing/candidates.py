@@ -15,15 +15,15 @@ from typing import NamedTuple
 import numpy as np
 import z3
 
-from conclave.every_n.guessing.simulation import Simulation, Transition
-from conclave.every_n.invariants.structures import Values
-from conclave.every_n.termination.guessing.predicates import NODE_NAMES, Message, Predicates
-from conclave.every_n.termination.guessing.truths import TermValues
-from conclave.every_n.termination.measures import Measure, primed_name
-from conclave.every_n.translation.formulas import symbols_in
-from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term
-from conclave.every_n.translation.term_views import name_of, subviews
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.guessing.simulation import Simulation, Transition
+from conclave.engines.every_n.invariants.structures import Values
+from conclave.engines.every_n.termination.guessing.predicates import NODE_NAMES, Message, Predicates
+from conclave.engines.every_n.termination.guessing.truths import TermValues
+from conclave.engines.every_n.termination.measures import Measure, primed_name
+from conclave.engines.every_n.translation.formulas import symbols_in
+from conclave.engines.every_n.translation.signature import Leaf, N, ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import name_of, subviews
+from conclave.engines.every_n.translation.writes import mentions
 from conclave.language.lemmas import MeasureOptions
 
 LOWERS = -1

@@ -6,14 +6,14 @@ from itertools import chain, count, islice, product
 import numpy as np
 import z3
 
-from conclave.every_n.guessing.simulation import Sample
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.structures import Values
-from conclave.every_n.termination.guessing.cubes import Cube, CubeSearch, literal
-from conclave.every_n.termination.guessing.predicates import Predicates
-from conclave.every_n.termination.guessing.truths import Truths, distinct_rows
-from conclave.every_n.translation.formulas import open_quantifier
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.guessing.simulation import Sample
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.structures import Values
+from conclave.engines.every_n.termination.guessing.cubes import Cube, CubeSearch, literal
+from conclave.engines.every_n.termination.guessing.predicates import Predicates
+from conclave.engines.every_n.termination.guessing.truths import Truths, distinct_rows
+from conclave.engines.every_n.translation.formulas import open_quantifier
+from conclave.engines.every_n.translation.writes import mentions
 
 SHAPES = ((1, 1), (2, 1), (1, 2), (2, 2), (1, 3), (3, 2), (2, 3), (3, 3), (1, 4), (2, 4), (2, 5), (3, 4))
 """The numbers of nodes and of literals that a clause may have, in the order in which they are tried.

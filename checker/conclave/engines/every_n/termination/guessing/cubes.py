@@ -11,8 +11,8 @@ import numpy as np
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.invariants.structures import Values
-from conclave.every_n.translation.signature import Term
+from conclave.engines.every_n.invariants.structures import Values
+from conclave.engines.every_n.translation.signature import Term
 
 MAX_BRANCHES = 30_000
 """Limit of one search. Unlike a time limit, it gives the same result on all machines."""

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 
 import z3
 
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.termination.guessing.predicates import Predicates
-from conclave.every_n.termination.guessing.source import Sentences
-from conclave.every_n.translation.signature import NIL, ScalarKind, Term
-from conclave.every_n.translation.term_views import name_of, subviews
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.termination.guessing.predicates import Predicates
+from conclave.engines.every_n.termination.guessing.source import Sentences
+from conclave.engines.every_n.translation.signature import NIL, ScalarKind, Term
+from conclave.engines.every_n.translation.term_views import name_of, subviews
 
 _ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
 

@@ -6,12 +6,12 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.every_n.guessing.atoms import is_budget
-from conclave.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
-from conclave.every_n.invariants.predicates import has_passed
-from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, member_terms
-from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
+from conclave.engines.every_n.invariants.predicates import has_passed
+from conclave.engines.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, member_terms
+from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.engines.every_n.translation.writes import mentions
 
 NODE_NAMES = ("x node", "y node", "z node")
 """The arguments of predicates. Sentences show the first word of a name."""

@@ -12,10 +12,10 @@ from typing import NamedTuple
 import numpy as np
 import z3
 
-from conclave.every_n.guessing.simulation import Simulation, Transition
-from conclave.every_n.invariants.structures import Values
-from conclave.every_n.termination.conditions import TerminationConditions
-from conclave.every_n.termination.guessing.candidates import (
+from conclave.engines.every_n.guessing.simulation import Simulation, Transition
+from conclave.engines.every_n.invariants.structures import Values
+from conclave.engines.every_n.termination.conditions import TerminationConditions
+from conclave.engines.every_n.termination.guessing.candidates import (
     LOWERS,
     RAISES,
     Candidate,
@@ -23,13 +23,13 @@ from conclave.every_n.termination.guessing.candidates import (
     NodeCandidates,
     effects,
 )
-from conclave.every_n.termination.guessing.cubes import Cube, CubeSearch, literal
-from conclave.every_n.termination.guessing.predicates import Predicates
-from conclave.every_n.termination.guessing.truths import TermValues, Truths, distinct_rows
-from conclave.every_n.termination.measures import Measure, fresh_symbols
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.termination.guessing.cubes import Cube, CubeSearch, literal
+from conclave.engines.every_n.termination.guessing.predicates import Predicates
+from conclave.engines.every_n.termination.guessing.truths import TermValues, Truths, distinct_rows
+from conclave.engines.every_n.termination.measures import Measure, fresh_symbols
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import GuardedTransition
+from conclave.engines.every_n.translation.writes import mentions
 
 MAX_LITERALS = 5
 MAX_CUBES = 30

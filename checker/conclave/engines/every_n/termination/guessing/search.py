@@ -12,22 +12,22 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.every_n.guessing.atoms import is_budget
-from conclave.every_n.guessing.instance import NARROW, SamplingInstance, TooHard
-from conclave.every_n.guessing.simulation import Sample, Simulation, Transition
-from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.termination.conditions import TerminationConditions, VerificationCondition
-from conclave.every_n.termination.guessing.clauses import Clauses
-from conclave.every_n.termination.guessing.extremes import Extremes
-from conclave.every_n.termination.guessing.predicates import Predicates
-from conclave.every_n.termination.guessing.ranking import Ranking
-from conclave.every_n.termination.guessing.source import Sentences
-from conclave.every_n.termination.guessing.truths import Truths
-from conclave.every_n.termination.measures import Measure
-from conclave.every_n.translation.signature import COPIES, FALSE
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.every_n.validation.instances import CopyTable, ValueTable
+from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.instance import NARROW, SamplingInstance, TooHard
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation, Transition
+from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.termination.conditions import TerminationConditions, VerificationCondition
+from conclave.engines.every_n.termination.guessing.clauses import Clauses
+from conclave.engines.every_n.termination.guessing.extremes import Extremes
+from conclave.engines.every_n.termination.guessing.predicates import Predicates
+from conclave.engines.every_n.termination.guessing.ranking import Ranking
+from conclave.engines.every_n.termination.guessing.source import Sentences
+from conclave.engines.every_n.termination.guessing.truths import Truths
+from conclave.engines.every_n.termination.measures import Measure
+from conclave.engines.every_n.translation.signature import COPIES, FALSE
+from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.engines.every_n.validation.instances import CopyTable, ValueTable
 from conclave.language.model import Model
 
 STATES = {1: 30, 2: 600, 3: 5000, 4: 1200, 5: 200}

@@ -4,14 +4,14 @@ from collections.abc import Sequence
 
 import z3
 
-from conclave.every_n.invariants.lemma_source import LemmaSource, docstring
-from conclave.every_n.invariants.wording import Wording
-from conclave.every_n.termination.measures import Measure
-from conclave.every_n.translation.formulas import open_quantifier
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.term_views import name_of
-from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.writes import mentions
+from conclave.engines.every_n.invariants.lemma_source import LemmaSource, docstring
+from conclave.engines.every_n.invariants.wording import Wording
+from conclave.engines.every_n.termination.measures import Measure
+from conclave.engines.every_n.translation.formulas import open_quantifier
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.term_views import name_of
+from conclave.engines.every_n.translation.transitions import TranslatedRules
+from conclave.engines.every_n.translation.writes import mentions
 
 
 def _opened(quantifier: Term) -> tuple[list[Term], list[Term], Term | None]:

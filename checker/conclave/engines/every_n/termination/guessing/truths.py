@@ -9,11 +9,11 @@ import numpy as np
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.every_n.guessing.simulation import Sample, Simulation
-from conclave.every_n.invariants.structures import Values
-from conclave.every_n.termination.guessing.predicates import NODE_NAMES, Predicates
-from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.term_views import name_of
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.invariants.structures import Values
+from conclave.engines.every_n.termination.guessing.predicates import NODE_NAMES, Predicates
+from conclave.engines.every_n.translation.signature import Term
+from conclave.engines.every_n.translation.term_views import name_of
 
 
 class TermValues:

@@ -9,19 +9,27 @@ from itertools import count
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.programs import departures
-from conclave.programs.servers.postgres import binary, commands, login, settings, wire
-from conclave.programs.servers.postgres.choices import FRESH_PIDS, Choices
-from conclave.programs.servers.postgres.clock import Clock, Moment, Tie, Timing
-from conclave.programs.servers.postgres.database import Database, Job, Session, State, Wait, moments_in, with_moments
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.evaluation import Evaluator
-from conclave.programs.servers.postgres.execution import Execution, plain, stored
-from conclave.programs.servers.postgres.plans import Plan, plan_of
-from conclave.programs.servers.postgres.schemas import is_index, schema_of
-from conclave.programs.servers.postgres.syntax import parse, split
-from conclave.programs.servers.postgres.values import KINDS, OIDS, convert, to_text
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs import departures
+from conclave.systems.programs.servers.postgres import binary, commands, login, settings, wire
+from conclave.systems.programs.servers.postgres.choices import FRESH_PIDS, Choices
+from conclave.systems.programs.servers.postgres.clock import Clock, Moment, Tie, Timing
+from conclave.systems.programs.servers.postgres.database import (
+    Database,
+    Job,
+    Session,
+    State,
+    Wait,
+    moments_in,
+    with_moments,
+)
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.evaluation import Evaluator
+from conclave.systems.programs.servers.postgres.execution import Execution, plain, stored
+from conclave.systems.programs.servers.postgres.plans import Plan, plan_of
+from conclave.systems.programs.servers.postgres.schemas import is_index, schema_of
+from conclave.systems.programs.servers.postgres.syntax import parse, split
+from conclave.systems.programs.servers.postgres.values import KINDS, OIDS, convert, to_text
+from conclave.systems.programs.servers.server import Connection
 
 _PLANNED = ("SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt")
 _RUN = b"run"

@@ -6,9 +6,9 @@ from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
-from conclave.programs.servers.postgres.clock import INFINITY, Clock
-from conclave.programs.servers.postgres.errors import Unsupported
-from conclave.programs.servers.postgres.values import TEXTS, TIMESTAMPS
+from conclave.systems.programs.servers.postgres.clock import INFINITY, Clock
+from conclave.systems.programs.servers.postgres.errors import Unsupported
+from conclave.systems.programs.servers.postgres.values import TEXTS, TIMESTAMPS
 
 _PACKED = {"bool": "!?", "int2": "!h", "int4": "!i", "int8": "!q", "oid": "!I", "float4": "!f", "float8": "!d"}
 _PREFIXES = dict.fromkeys((*TEXTS, "json", "void"), b"") | {"jsonb": b"\1"}

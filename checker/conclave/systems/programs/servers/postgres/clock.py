@@ -9,7 +9,7 @@ Durations are whole milliseconds. The last three digits of a timestamp give the 
 
 from typing import NamedTuple
 
-from conclave.programs.servers.postgres.errors import Unsupported
+from conclave.systems.programs.servers.postgres.errors import Unsupported
 
 INFINITY = 8 * 10**18
 _BLUR = 2 * 10**18

@@ -2,11 +2,11 @@
 
 from itertools import count
 
-from conclave.programs.servers.postgres import settings
-from conclave.programs.servers.postgres.database import SHARE, Database, Lock, Session, Table, Wait
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.execution import Execution
-from conclave.programs.servers.postgres.schemas import (
+from conclave.systems.programs.servers.postgres import settings
+from conclave.systems.programs.servers.postgres.database import SHARE, Database, Lock, Session, Table, Wait
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.execution import Execution
+from conclave.systems.programs.servers.postgres.schemas import (
     CATALOGS,
     Schema,
     index_of,
@@ -15,8 +15,8 @@ from conclave.programs.servers.postgres.schemas import (
     schemas_of,
     table_name,
 )
-from conclave.programs.servers.postgres.syntax import Node, command_of, constant, only, parse
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs.servers.postgres.syntax import Node, command_of, constant, only, parse
+from conclave.systems.programs.servers.server import Connection
 
 
 def ends_failure(statement: str) -> bool:

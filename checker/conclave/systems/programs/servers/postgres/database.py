@@ -4,9 +4,9 @@ from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from conclave.programs.servers.postgres.clock import Moment
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs.servers.postgres.clock import Moment
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.server import Connection
 
 Values = tuple[Any, ...]
 Slot = tuple[str, int]

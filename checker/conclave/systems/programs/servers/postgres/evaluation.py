@@ -5,10 +5,10 @@ from collections.abc import Callable, Mapping
 from functools import cmp_to_key, partial
 from typing import Any
 
-from conclave.programs.servers.postgres.clock import Clock
-from conclave.programs.servers.postgres.errors import Unsupported
-from conclave.programs.servers.postgres.functions import FUNCTIONS
-from conclave.programs.servers.postgres.values import TIMESTAMPS, convert, to_text
+from conclave.systems.programs.servers.postgres.clock import Clock
+from conclave.systems.programs.servers.postgres.errors import Unsupported
+from conclave.systems.programs.servers.postgres.functions import FUNCTIONS
+from conclave.systems.programs.servers.postgres.values import TIMESTAMPS, convert, to_text
 
 
 class Evaluator:

@@ -10,10 +10,10 @@ from functools import cmp_to_key
 from itertools import groupby
 from typing import Any
 
-from conclave.programs.servers.postgres import settings
-from conclave.programs.servers.postgres.choices import COUNTS_LOCKS, Choices
-from conclave.programs.servers.postgres.clock import Moment
-from conclave.programs.servers.postgres.database import (
+from conclave.systems.programs.servers.postgres import settings
+from conclave.systems.programs.servers.postgres.choices import COUNTS_LOCKS, Choices
+from conclave.systems.programs.servers.postgres.clock import Moment
+from conclave.systems.programs.servers.postgres.database import (
     ACCESS_SHARE,
     EXCLUSIVE,
     ROW_EXCLUSIVE,
@@ -27,12 +27,12 @@ from conclave.programs.servers.postgres.database import (
     Values,
     Wait,
 )
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.evaluation import Evaluator
-from conclave.programs.servers.postgres.plans import Plan
-from conclave.programs.servers.postgres.schemas import CATALOGS, Key, Schema
-from conclave.programs.servers.postgres.values import OIDS, TIMESTAMPS, fitted
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.evaluation import Evaluator
+from conclave.systems.programs.servers.postgres.plans import Plan
+from conclave.systems.programs.servers.postgres.schemas import CATALOGS, Key, Schema
+from conclave.systems.programs.servers.postgres.values import OIDS, TIMESTAMPS, fitted
+from conclave.systems.programs.servers.server import Connection
 
 _DATABASE_OID = 16384
 _VARYING = re.compile(r":([acsx]\d|now|started)|clock_timestamp\(|in_session\(")

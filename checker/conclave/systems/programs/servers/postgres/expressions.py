@@ -8,10 +8,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.settings import VERSION
-from conclave.programs.servers.postgres.syntax import Node, as_sql, constant, name_of, only, unpack
-from conclave.programs.servers.postgres.values import (
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.settings import VERSION
+from conclave.systems.programs.servers.postgres.syntax import Node, as_sql, constant, name_of, only, unpack
+from conclave.systems.programs.servers.postgres.values import (
     INCOMPARABLE,
     INTEGERS,
     NUMBERS,

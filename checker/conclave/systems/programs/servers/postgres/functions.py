@@ -9,8 +9,8 @@ from decimal import Decimal
 from operator import add, mul, sub, truediv
 from typing import Any
 
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.values import as_numeric, fitted, signed
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.values import as_numeric, fitted, signed
 
 
 def _hash(text: str, seed: int) -> int:

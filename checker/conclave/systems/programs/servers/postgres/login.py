@@ -4,12 +4,12 @@ import re
 import struct
 from itertools import count
 
-from conclave.programs import departures
-from conclave.programs.servers.postgres import settings, wire
-from conclave.programs.servers.postgres.choices import FRESH_PIDS, Choices
-from conclave.programs.servers.postgres.database import Database
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.server import Connection
+from conclave.systems.programs import departures
+from conclave.systems.programs.servers.postgres import settings, wire
+from conclave.systems.programs.servers.postgres.choices import FRESH_PIDS, Choices
+from conclave.systems.programs.servers.postgres.database import Database
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.server import Connection
 
 _PID_CYCLE = 3
 _MIDDLE_PID = 500_000

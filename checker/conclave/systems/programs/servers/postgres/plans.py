@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import NamedTuple
 
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.expressions import (
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.expressions import (
     AGGREGATES,
     Parameters,
     Term,
@@ -15,7 +15,7 @@ from conclave.programs.servers.postgres.expressions import (
     comparable,
     has_call,
 )
-from conclave.programs.servers.postgres.schemas import (
+from conclave.systems.programs.servers.postgres.schemas import (
     CATALOGS,
     Column,
     Key,
@@ -25,7 +25,7 @@ from conclave.programs.servers.postgres.schemas import (
     schemas_of,
     table_name,
 )
-from conclave.programs.servers.postgres.syntax import Node, constant, name_of, only, parse, unpack
+from conclave.systems.programs.servers.postgres.syntax import Node, constant, name_of, only, parse, unpack
 
 _DEFAULT = Term("", "default")
 _FILTERS = {"pg_locks": ("advisory", "objid"), "pg_database": ("current_database",), "pg_type": ("to_regtype",)}

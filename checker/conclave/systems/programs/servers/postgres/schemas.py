@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import NamedTuple
 
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.expressions import (
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.expressions import (
     ROUNDED,
     Parameters,
     Term,
@@ -15,8 +15,8 @@ from conclave.programs.servers.postgres.expressions import (
     scale_of,
     type_of,
 )
-from conclave.programs.servers.postgres.syntax import Node, name_of, only, parse, unpack
-from conclave.programs.servers.postgres.values import INTEGERS, TIMESTAMPS
+from conclave.systems.programs.servers.postgres.syntax import Node, name_of, only, parse, unpack
+from conclave.systems.programs.servers.postgres.values import INTEGERS, TIMESTAMPS
 
 _SERIALS = {"smallserial": "int2", "serial": "int4", "bigserial": "int8"}
 CATALOGS = {

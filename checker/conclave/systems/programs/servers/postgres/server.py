@@ -4,10 +4,10 @@ from collections.abc import Iterable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from conclave.actors.process import unwatched
 from conclave.base.errors import ModelMistake
-from conclave.programs.servers.postgres import wire
-from conclave.programs.servers.server import Connection, Server
+from conclave.systems.actors.process import unwatched
+from conclave.systems.programs.servers.postgres import wire
+from conclave.systems.programs.servers.server import Connection, Server
 
 
 class PostgresServer(Server):

@@ -3,8 +3,8 @@
 import math
 import re
 
-from conclave.programs.servers.postgres.database import Session
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.database import Session
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
 
 VERSION = "15.0"
 TIMEOUTS = {

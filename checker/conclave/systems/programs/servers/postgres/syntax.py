@@ -8,7 +8,7 @@ from typing import Any
 
 from pglast import parser
 
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
 
 Node = dict[str, Any]
 

@@ -2,16 +2,16 @@
 
 from typing import Any
 
-from conclave.programs import departures
-from conclave.programs.compared import STORE
-from conclave.programs.machine.clock import WALL
-from conclave.programs.servers.choices import choose_among, in_any_order
-from conclave.programs.servers.postgres.backend import Step, step
-from conclave.programs.servers.postgres.choices import FEATURES, Undecided, Unordered, Untracked
-from conclave.programs.servers.postgres.clock import Forgotten, Timing
-from conclave.programs.servers.postgres.database import State
-from conclave.programs.servers.server import Server
-from conclave.programs.world import World
+from conclave.systems.programs import departures
+from conclave.systems.programs.compared import STORE
+from conclave.systems.programs.machine.clock import WALL
+from conclave.systems.programs.servers.choices import choose_among, in_any_order
+from conclave.systems.programs.servers.postgres.backend import Step, step
+from conclave.systems.programs.servers.postgres.choices import FEATURES, Undecided, Unordered, Untracked
+from conclave.systems.programs.servers.postgres.clock import Forgotten, Timing
+from conclave.systems.programs.servers.postgres.database import State
+from conclave.systems.programs.servers.server import Server
+from conclave.systems.programs.world import World
 
 _MAX_AGE = 16
 """If an exact age is needed beyond so many ticks, time becomes absolute."""

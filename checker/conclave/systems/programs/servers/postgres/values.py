@@ -11,8 +11,8 @@ from ipaddress import ip_address
 from typing import Any
 from uuid import UUID
 
-from conclave.programs.servers.postgres.clock import INFINITY, Clock
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.systems.programs.servers.postgres.clock import INFINITY, Clock
+from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
 
 OIDS = {
     "bool": 16,

@@ -5,9 +5,9 @@ import struct
 from collections.abc import Sequence
 from contextlib import suppress
 
-from conclave.programs.servers.postgres import binary
-from conclave.programs.servers.postgres.errors import Unsupported
-from conclave.programs.servers.postgres.values import KINDS
+from conclave.systems.programs.servers.postgres import binary
+from conclave.systems.programs.servers.postgres.errors import Unsupported
+from conclave.systems.programs.servers.postgres.values import KINDS
 
 STARTUP = b""
 """The code of a client's first message, which has none."""
