@@ -1,148 +1,233 @@
-"""The packages are in layers: each imports only from those below it."""
+"""Imports point one way, from wing to wing and from package to package, and the map and the guides are true."""
 
 from __future__ import annotations
 
 import ast
 import re
 from collections.abc import Iterator
-from graphlib import TopologicalSorter
+from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 
+import networkx
 import pytest
 
 import conclave
 
+TOP = Path(__file__).parent.parent
 PACKAGE = Path(conclave.__file__).parent
-LAYERS = (
-    "base", "language", "frontend", "runs", "transitions", "compiler", "native", "smt", "search", "audit", "liveness",
-    "bdd", "confluence", "every_n", "probability", "counterexamples", "actors", "programs", "checking", "suites",
-    "tolerance", "comparing", "reports", "systems", "command",
-)  # fmt: skip
-"""From the lowest up, as in ARCHITECTURE.md."""
+
+WINGS = {
+    "base": "",
+    "language": "",
+    "semantics": "frontend interpreter traces results requests transitions compiler native",
+    "engines": "smt search audit liveness bdd confluence every_n probability counterexamples",
+    "checking": "",
+    "systems": "actors programs logs conformance",
+    "regression": "suites faults comparing",
+    "command": "reports",
+}
+"""From the lowest up, each with those of its packages that have an order, too."""
+
+PACKAGES = [
+    package
+    for wing, parts in WINGS.items()
+    for package in [f"{wing}/{part}" for part in parts.split()] + [wing] * (not parts or wing == "command")
+]
+CORE = ("base", "language", "semantics", "engines", "checking")
 
 CONTENT = ("models", "specs")
 """What the tool is about; it knows of the language alone."""
 
-MAP = (Path(__file__).parent.parent / "ARCHITECTURE.md").read_text()
+FRONT_DOORS = ("__init__", "__main__", "errors", "actors")
+"""Public import paths, which only forward."""
+
+MAP = (TOP / "ARCHITECTURE.md").read_text()
+
+pytestmark = pytest.mark.quick
 
 
-def layer_of(module: str) -> str | None:
-    """The layer that a module below ``conclave`` is in."""
-    layer = module.partition(".")[0]
-    return layer if layer in LAYERS else None
+class Module(NamedTuple):
+    file: str
+    """Its path below the package."""
+    text: str
+    docstring: str
+    imports: frozenset[str]
+    """The dotted names that it may import, wherever in it, and in whatever way."""
 
 
-def imports_of(path: Path) -> Iterator[tuple[int, str]]:
-    """Line and name, below ``conclave``, of everything that a file imports, wherever in it."""
-    for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.ImportFrom) and (node.module or "").partition(".")[0] == "conclave":
-            above = (node.module or "").partition(".")[2]
-            for alias in node.names:
-                yield node.lineno, f"{above}.{alias.name}".lstrip(".")
+def imported_names(tree: ast.Module, own: str) -> Iterator[str]:
+    """A string that is a name of ours counts as an import, unless it ends with a dot and so is only a prefix."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            yield from (alias.name for alias in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            assert node.level == 0, "imports are absolute"
+            yield from (f"{node.module}.{alias.name}" for alias in node.names)
+        elif isinstance(node, ast.Constant) and re.fullmatch(r"conclave(\.\w+)+", str(node.value)):
+            yield str(node.value)
+        elif isinstance(node, ast.Call) and ast.unparse(node.func) in ("import_module", "importlib.import_module"):
+            yield from (computed_name(name, own) for name in node.args if isinstance(name, ast.JoinedStr))
 
 
-def test_every_layer_is_in_the_order() -> None:
-    modules = {path.relative_to(PACKAGE).with_suffix("") for path in PACKAGE.glob("**/*.py")}
-    names = {".".join(module.parts) for module in modules} - {"__init__", "__main__", "errors"}
-    assert {name for name in names if layer_of(name) is None and name.partition(".")[0] not in CONTENT} == set()
+def computed_name(name: ast.JoinedStr, own: str) -> str:
+    """An f-string as a pattern, in which ``*`` stands for a computed name."""
+    known = {"__package__": own.rpartition(".")[0], "__name__": own}
+    parts = (
+        known.get(ast.unparse(part.value), "*") if isinstance(part, ast.FormattedValue) else ast.literal_eval(part)
+        for part in name.values
+    )
+    return "".join(parts)
 
 
-@pytest.mark.quick
+def module_of(file: str, text: str) -> tuple[str, Module]:
+    name = ".".join(["conclave", *file.removesuffix(".py").split("/")]).removesuffix(".__init__")
+    tree = ast.parse(text)
+    return name, Module(file, text, ast.get_docstring(tree) or "", frozenset(imported_names(tree, name)))
+
+
+@cache
+def modules() -> dict[str, Module]:
+    folders = (PACKAGE, *(PACKAGE / name for name in CONTENT))  # glob does not follow symbolic links
+    paths = sorted(path for folder in folders for path in folder.glob("**/*.py"))
+    return dict(module_of(str(path.relative_to(PACKAGE)), path.read_text()) for path in paths)
+
+
+def graph_of(known: dict[str, Module]) -> networkx.DiGraph:
+    graph = networkx.DiGraph()
+    graph.add_nodes_from(known)
+    for importer, module in known.items():
+        for name in module.imports:
+            above = name.rpartition(".")[0]
+            if name.endswith(".*"):
+                targets = [one for one in known if one.rpartition(".")[0] == above]
+            else:
+                targets = [name if name in known else above]
+            graph.add_edges_from((importer, one) for one in targets if one in known and one != importer)
+    return graph
+
+
+@cache
+def import_graph() -> networkx.DiGraph:
+    return graph_of(modules())
+
+
+def circles_in(graph: networkx.DiGraph) -> list[list[str]]:
+    return [sorted(part) for part in networkx.strongly_connected_components(graph) if len(part) > 1]
+
+
+def rank_of(name: str) -> int | None:
+    """The place of a module's package in the order."""
+    file = modules()[name].file
+    return next((k for k, package in enumerate(PACKAGES) if file.startswith(f"{package}/")), None)
+
+
+def files_below(*folders: str) -> list[Module]:
+    found = [one for one in modules().values() if one.file.startswith(tuple(f"{folder}/" for folder in folders))]
+    assert found
+    return found
+
+
+def test_every_module_has_a_place_in_the_order() -> None:
+    placeless = {modules()[name].file for name in modules() if rank_of(name) is None}
+    placeless -= {f"{wing}/__init__.py" for wing in WINGS}
+    assert {file for file in placeless if re.split("[/.]", file)[0] not in (*CONTENT, *FRONT_DOORS)} == set()
+
+
 def test_imports_point_one_way() -> None:
-    upward = []
-    for path in sorted(PACKAGE.glob("**/*.py")):
-        own = layer_of(".".join(path.relative_to(PACKAGE).with_suffix("").parts))
-        for line, name in imports_of(path) if own is not None else ():
-            other = layer_of(name)
-            if other is not None and LAYERS.index(other) > LAYERS.index(own):
-                upward.append(f"{path.relative_to(PACKAGE)}:{line} imports {name}")
-    assert upward == []
+    ranks = {name: rank for name in modules() if (rank := rank_of(name)) is not None}
+    edges = [(low, high) for low, high in import_graph().edges if low in ranks and high in ranks]
+    assert [f"{low} imports {high}" for low, high in edges if ranks[high] > ranks[low]] == []
 
 
-def test_the_compiler_reads_the_core_language_alone() -> None:
-    for path in sorted(PACKAGE.glob("compiler/*.py")):
-        assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name
+def test_no_modules_import_each_other_in_a_circle() -> None:
+    graph = import_graph().copy()
+    graph.remove_node("conclave")  # models import their names from it, and it loads nothing until it is asked
+    assert circles_in(graph) == []
 
 
-def run_time_imports(node: ast.AST) -> Iterator[str]:
-    """The dotted names that are imported below a node, also inside functions, but not for type checking alone."""
-    if isinstance(node, ast.Import):
-        yield from (alias.name for alias in node.names)
-    elif isinstance(node, ast.ImportFrom):
-        assert node.level == 0, "imports are absolute"
-        yield from (f"{node.module}.{alias.name}" for alias in node.names)
-    elif isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":
-        for statement in node.orelse:
-            yield from run_time_imports(statement)
-    elif not isinstance(node, ast.expr):
-        for child in ast.iter_child_nodes(node):
-            yield from run_time_imports(child)
+@pytest.mark.parametrize(
+    "closing",
+    [
+        "def later():\n    from conclave.wing.high import name",
+        "if TYPE_CHECKING:\n    import conclave.wing.high",
+        "import_module('conclave.wing.high').name",
+        "HIGH = 'conclave.wing.high'",
+        "import_module(f'{__package__}.high')",
+        "import_module(f'conclave.wing.{name}')",
+    ],
+)
+def test_a_circle_is_seen_however_it_is_closed(closing: str) -> None:
+    high = module_of("wing/high.py", "from conclave.wing import low")
+    assert circles_in(graph_of(dict([high, module_of("wing/low.py", "")]))) == []
+    assert circles_in(graph_of(dict([high, module_of("wing/low.py", closing)]))) != []
 
 
-def test_no_modules_import_each_other_in_a_cycle_at_run_time() -> None:
-    paths = {
-        ".".join(path.relative_to(PACKAGE.parent).with_suffix("").parts).removesuffix(".__init__"): path
-        for folder in (PACKAGE, *(PACKAGE / name for name in CONTENT))  # glob does not follow symbolic links
-        for path in folder.glob("**/*.py")
-    }
-    imported = {
-        module: {name if name in paths else name.rpartition(".")[0] for name in run_time_imports(ast.parse(text))}
-        for module, path in paths.items()
-        if (text := path.read_text())
-    }
-    assert "conclave.checking.sizes.sizing" in imported["conclave.checking.run_engine"]  # an import inside a function
-    TopologicalSorter(imported).prepare()
+def test_the_core_does_not_name_the_wings_above_it() -> None:
+    above = "|".join(wing for wing in WINGS if wing not in CORE)
+    assert [one.file for one in files_below(*CORE) if re.search(rf"conclave\.({above})\b", one.text)] == []
 
 
-def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
-    paths = [*PACKAGE.glob("frontend/*.py"), *PACKAGE.glob("compiler/*.py")]
-    needs = {
-        f"{path.parent.name}.{path.stem}": [".".join(name.split(".")[:2]) for _, name in imports_of(path)]
-        for path in paths
-    }
-    TopologicalSorter(needs).prepare()
+def test_a_prefix_of_module_names_fits_a_module() -> None:
+    """Code that compares ``__module__`` with a string would change silently if the module moved."""
+    for module in modules().values():
+        for prefix in re.findall(r'"(conclave\.[a-z_]+\.[a-z_.]*)"', module.text):
+            assert any(f"{name}.".startswith(prefix) for name in modules()), module.file
 
 
-def test_actors_and_programs_have_no_circles_of_imports_even_for_types() -> None:
-    needs = {}
-    for path in (*PACKAGE.glob("actors/*.py"), *PACKAGE.glob("programs/**/*.py")):
-        module = ".".join(path.relative_to(PACKAGE).with_suffix("").parts)
-        needs[module] = {one for _, name in imports_of(path) for one in (name, name.rpartition(".")[0])}
-    TopologicalSorter(needs).prepare()
-
-
-def test_proofs_for_every_n_read_the_core_language_alone() -> None:
-    for path in sorted(PACKAGE.glob("every_n/**/*.py")):
-        assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name
+def test_the_compiler_and_the_proofs_for_every_n_read_the_core_language_alone() -> None:
+    for module in files_below("semantics/compiler", "engines/every_n"):
+        assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", module.text, re.M), module.file
 
 
 def test_the_stages_of_a_proof_import_one_way() -> None:
     stages = ("translation", "invariants", "validation", "guessing", "termination")
     for k, stage in enumerate(stages):
-        later = tuple(f"every_n.{one}." for one in stages[k + 1 :])
-        for path in sorted(PACKAGE.glob(f"every_n/{stage}/*.py")):
-            assert [name for _, name in imports_of(path) if name.startswith(later)] == [], path.name
+        later = tuple(f"conclave.engines.every_n.{one}." for one in stages[k + 1 :])
+        for module in files_below(f"engines/every_n/{stage}"):
+            assert [name for name in module.imports if name.startswith(later)] == [], module.file
 
 
 def test_annotations_are_read_in_one_place() -> None:
-    reads = re.compile(r"__annotat|annotationlib\.|get_annotations|get_type_hints|inspect\.signature|getfullargspec")
-    readers = []
-    for folder in (PACKAGE, *(PACKAGE / name for name in CONTENT)):
-        for path in folder.glob("**/*.py"):
-            text = path.read_text()
-            if reads.search(text) or re.search(r"^\s*from inspect import .*\bsignature\b", text, re.M):
-                readers.append(str(path.relative_to(PACKAGE)))
-    assert readers == ["base/annotations.py"]
+    reads = r"__annotat|annotationlib\.|get_annotations|get_type_hints|inspect\.signature|getfullargspec"
+    reads += r"|^\s*from inspect import .*\bsignature\b"
+    assert [one.file for one in modules().values() if re.search(reads, one.text, re.M)] == ["base/annotations.py"]
 
 
-def test_the_map_has_the_layers_in_their_order() -> None:
-    table = MAP.partition("## Packages")[2].partition("\n## ")[0]
-    rows = re.findall(r"^\| `([^`]+)`", table, re.M)
-    assert [row.removesuffix(".py").strip("/").replace("/", ".") for row in rows] == list(LAYERS)
+def test_the_map_is_short_and_has_the_wings_in_their_order() -> None:
+    assert len(MAP.split()) <= 1500
+    assert re.findall(r"^\| \[`(\w+)/`\]", MAP, re.M) == list(WINGS)
 
 
-def test_every_path_on_the_map_exists() -> None:
-    paths = re.findall(r"`([\w/-]+(?:/|\.\w+))`", MAP)
-    top = Path(__file__).parent.parent
-    assert len(paths) > 50
-    assert [path for path in paths if not (top / path).exists() and not (PACKAGE / path).exists()] == []
+def missing_paths(text: str, folder: Path) -> list[str]:
+    """A text names a path from its own folder, from a folder above that, or from the top of the checkout."""
+    roots = [TOP, PACKAGE, *(one for one in (folder, *folder.parents) if one.is_relative_to(PACKAGE))]
+    paths = re.findall(r"`((?:[a-z_]\w*/)+(?:\w+\.\w+)?|[a-z_]\w*\.(?:py|js|css))`", text)
+    return [path for path in paths if not any((root / path).exists() for root in roots)]
+
+
+@pytest.mark.parametrize("page", ["ARCHITECTURE.md", "CONTRIBUTING.md"])
+def test_every_path_on_the_map_exists(page: str) -> None:
+    assert missing_paths((TOP / page).read_text(), TOP) == []
+
+
+def guides() -> dict[Path, Module]:
+    """The docstring of a package is its guide."""
+    packages = (one for one in files_below(*WINGS) if one.file.endswith("/__init__.py"))
+    return {(PACKAGE / one.file).parent: one for one in packages}
+
+
+def test_every_path_in_a_guide_exists() -> None:
+    missing = {guide.file: missing_paths(guide.docstring, folder) for folder, guide in guides().items()}
+    assert {file: paths for file, paths in missing.items() if paths} == {}
+
+
+def test_a_guide_names_each_package_in_its_folder() -> None:
+    packages = guides()
+    parts = (folder for folder in packages if folder.parent in packages)
+    assert [str(part) for part in parts if f"``{part.name}/" not in packages[part.parent].docstring] == []
+
+
+def test_a_long_module_says_what_it_is_for_and_how_it_works() -> None:
+    long_modules = (one for one in modules().values() if one.text.count("\n") >= 200)
+    assert [one.file for one in long_modules if len(one.docstring.partition("\n\n")[2].split()) < 15] == []

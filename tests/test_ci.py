@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.test_architecture import CONTENT, LAYERS
+from tests.test_architecture import CONTENT, PACKAGES
 
 TOP = Path(__file__).parent.parent
 PAGE = (TOP / "docs" / "suites.md").read_text()
@@ -60,7 +60,7 @@ def test_the_commands_notice_a_change_that_breaks_something(repository: Path) ->
 
 
 @pytest.mark.quick
-@pytest.mark.parametrize("package", [*LAYERS, *CONTENT])
+@pytest.mark.parametrize("package", [*PACKAGES, *CONTENT])
 def test_every_package_has_quick_tests(package: str) -> None:
     files = (TOP / "tests" / package).rglob("test_*.py")
     assert any("pytest.mark.quick" in file.read_text() for file in files)

@@ -2,22 +2,11 @@
 
 import ast
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 
-import conclave
-
-PACKAGE = Path(conclave.__file__).parent
-PACKAGES = [
-    *("base", "language", "checking", "command"),
-    *sorted(
-        str(path.parent.relative_to(PACKAGE))
-        for wing in ("semantics", "engines", "systems", "regression", "command")
-        for path in PACKAGE.glob(f"{wing}/*/__init__.py")
-    ),
-]
+from tests.test_architecture import PACKAGE, PACKAGES
 
 FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector", "_exit", "_path", "_for"}
 """Attributes of named tuples, of syntax trees, and of the objects of asyncio, selectors and importlib.metadata."""
