@@ -1,7 +1,9 @@
 """Random models for tests: built from the whole language, with random predicates.
 
-``random_models()`` is a Hypothesis strategy, ``model_of(seed)`` makes one quickly and reproducibly::
+``random_models()`` is a Hypothesis strategy. Under ``seeded``, it gives the plainest model, ``model_of(0)``,
+``model_of(1)`` and so on::
 
+    @seeded(20)
     @given(random_models())
     def test_something(random: RandomModel) -> None:
         system = compile_model(random.model(), random.predicates)
@@ -16,13 +18,15 @@ import linecache
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import count
+from random import Random
 from typing import Any
 
 from hypothesis import strategies as st
 
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
-from tests.generation.chooser import Chooser, Drawn, Seeded
+from tests.generation.chooser import Chooser
+from tests.generation.drawing import strategy_of
 from tests.generation.models import write_model
 
 _NUMBERS = count()
@@ -58,17 +62,17 @@ class RandomModel:
         return f"RandomModel:\n{self.source}"
 
 
-def _make(choose: Chooser, size: int) -> RandomModel:
-    made = write_model(choose, size)
+def random_model(random: Random, size: int = 2) -> RandomModel:
+    """A random model. ``size``: how much of everything there is, from 1."""
+    made = write_model(Chooser(random), size)
     return RandomModel(made.source, made.predicates)
 
 
-@st.composite
-def random_models(draw: st.DrawFn, size: int = 2) -> RandomModel:
-    """Random models. ``size``: how much of everything there is, from 1."""
-    return _make(Drawn(draw), size)
+def random_models(size: int = 2) -> st.SearchStrategy[RandomModel]:
+    """Random models that shrink."""
+    return strategy_of(random_model, size)
 
 
 def model_of(seed: int, size: int = 2) -> RandomModel:
     """The random model with this number."""
-    return _make(Seeded(seed), size)
+    return random_model(Random(seed), size)

@@ -1,12 +1,10 @@
-"""Where random decisions come from: Hypothesis, which shrinks, or a seed, which is fast."""
+"""The decisions of a generator, made so that each shrinks to its plainest alternative."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from random import Random
-from typing import Any, TypeVar
-
-from hypothesis import strategies as st
+from typing import TypeVar
 
 T = TypeVar("T")
 
@@ -14,9 +12,12 @@ T = TypeVar("T")
 class Chooser:
     """Decisions. Alternatives come in order: the first is the plainest."""
 
+    def __init__(self, random: Random) -> None:
+        self._random = random
+
     def number(self, low: int, high: int) -> int:
         """A whole number from ``low`` to ``high``."""
-        raise NotImplementedError
+        return self._random.randint(low, high)
 
     def pick(self, items: Sequence[T]) -> T:
         """One of the items."""
@@ -34,23 +35,3 @@ class Chooser:
             if at < 0:
                 return choice
         raise AssertionError
-
-
-class Drawn(Chooser):
-    """Decisions of Hypothesis."""
-
-    def __init__(self, draw: Callable[..., Any]) -> None:
-        self._draw = draw
-
-    def number(self, low: int, high: int) -> int:
-        return int(self._draw(st.integers(low, high)))
-
-
-class Seeded(Chooser):
-    """Decisions of a pseudo-random generator."""
-
-    def __init__(self, seed: int) -> None:
-        self._random = Random(seed)
-
-    def number(self, low: int, high: int) -> int:
-        return self._random.randint(low, high)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from enum import Enum
 from itertools import islice
+from random import Random
 
 import pytest
 
@@ -20,7 +21,7 @@ from conclave.language.data.types import (
     SetType,
     Type,
 )
-from tests.generation.chooser import Seeded
+from tests.generation.chooser import Chooser
 from tests.generation.shapes import Shapes, packable, variable
 
 pytestmark = pytest.mark.quick
@@ -65,7 +66,7 @@ def test_sizes_by_hand(of: Type, size: int) -> None:
 def random_types() -> list[Type]:
     found: list[Type] = []
     for seed in range(60):
-        choose = Seeded(seed)
+        choose = Chooser(Random(seed))
         shapes = Shapes(choose.number(1, 3))
         found += [variable(choose, shapes), packable(choose, shapes)]
     return found

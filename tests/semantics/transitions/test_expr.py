@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from random import Random
 from typing import Any
 
 import pytest
 
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
-from tests.generation.chooser import Chooser, Seeded
+from tests.generation.chooser import Chooser
 from tests.random_cases import some
 
 Cells = list[Any]
@@ -227,7 +228,7 @@ class Builder:
 @pytest.mark.parametrize("seed", some(range(60), 15))
 @pytest.mark.quick
 def test_simplified_expressions_mean_the_same(seed: int) -> None:
-    builder = Builder(Seeded(seed))
+    builder = Builder(Chooser(Random(seed)))
     made = []
     for _ in range(40):
         kind = builder.choose.pick([builder.number, builder.truth, builder.queue])
