@@ -1,7 +1,17 @@
 """Compiles a model with bound parameters to a ``TransitionSystem``, by symbolic execution of the core language.
 
-Calls are inlined, loops unrolled, and the two sides of each branch merged. Start with ``system.py`` (the result) and
-``expr.py`` (its expressions), then ``compile.py`` (the driver), ``symbolic_values.py``, ``context.py`` and
-``evaluator.py``. ``kinds.py`` tells symbolic values apart, and ``typed_values.py`` builds them. Most other modules
-implement the operations of one Python type.
+Each rule is executed once for each choice of its arguments. Calls are inlined, loops unrolled, and the two sides of
+each branch merged. What cannot be compiled with Python's meaning is refused, with its place and a remedy.
+
+Start with ``compile.py`` (the driver), then ``symbolic_values.py`` (what is computed with), ``context.py`` (the state
+of one execution) and ``evaluator.py`` (what all parts share).
+
+- The core language: ``evaluate.py`` has an entry for each expression, and ``execute.py`` for each statement.
+- Values: ``kinds.py`` tells them apart, ``typed_values.py`` builds them, and ``conversion.py`` converts and merges
+  them. Many modules implement one part of Python, such as ``lists.py``, ``sets.py`` or ``iteration.py``.
+- The model's environment: ``networks.py``, ``timed_steps.py``, and ``normal_form.py`` for unbounded counters.
+- Mistakes: ``checks.py`` finds them before execution, ``set_order.py`` and ``truth_tests.py`` during it.
+- Large models: ``pruning.py`` skips disabled instances, ``known_bits.py`` set elements that never occur, and
+  ``initial_candidates.py`` rejected initial values. ``size_limits.py`` stops a compilation that would take too long,
+  and ``survey.py`` looks for mistakes without a full one.
 """

@@ -1,4 +1,10 @@
-"""Assignment, unpacking and augmented assignment, for local variables, the state, and objects on the heap."""
+"""Assignment, unpacking and augmented assignment, for local variables, the state, and objects on the heap.
+
+``assign`` and ``update`` are the entry points. The operands of a target are evaluated once, and yield a getter and a
+setter, so ``x[f()] += 1`` calls ``f`` once. As in Python, an augmented assignment changes a list, set or dict in
+place and rebinds anything else. Updates such as ``+=`` are recorded as commuting, which lets a loop over a set
+accumulate (``set_order.py``).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""Attribute lookup and assignment on the model, values, classes and modules."""
+"""Attribute lookup and assignment on the model, values, classes and modules.
+
+``attribute`` dispatches on the kind of its base. On the model, it follows the MRO as Python does, and yields the
+``Place`` of a variable, the value of a parameter, a network or a bound method. That lookup does not depend on the
+state and is cached; only the getter of a property is inlined at every read. On a record, it selects a field or binds
+a member of the class. ``assign_attribute`` writes a field, in the state or on the heap.
+"""
 
 import inspect
 from dataclasses import dataclass, replace

@@ -1,7 +1,9 @@
 """Branch coverage as decision trees, which map a state to the branches of the model's code that a step takes.
 
-The trees are built from execution logs (``execution_log.py``). ``semantics/native/probes.py`` compiles them into the
-search.
+Symbolic execution logs each statement and condition with its path condition (``transitions/execution_log.py``).
+``BranchFinder`` splits these conditions into literals and merges them into trees that compute a mask of branches.
+Branches that are always taken together share a bit. ``native/probes.py`` compiles the trees into the search, so that
+the audit gets a reachable state for each branch that is taken.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""Symbolic comparisons: identity, order, equality and membership."""
+"""Symbolic comparisons: identity, order, equality and membership.
+
+``compare`` and ``contains`` take symbolic values, and return the condition under which Python's operator is true.
+Special methods of the user's classes come first (``special_methods.py``). Otherwise ``Cases`` and optional values are
+split, sets are compared as bit masks if they have a common type, and sequences item by item.
+
+A comparison that is almost surely a mistake, such as of an enum member with a string, is refused. So is one of an
+unbounded counter with a plain number: states keep only the distances between counters.
+"""
 
 import math
 import operator

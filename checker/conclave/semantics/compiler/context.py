@@ -1,4 +1,12 @@
-"""The state of a symbolic execution: the symbolic store and heap, the path condition, guards and checks."""
+"""The state of a symbolic execution: the symbolic store and heap, the path condition, guards and checks.
+
+``Cells`` holds what all executions of a model share. A ``Context`` is one execution: it maps each written cell to an
+expression over the state before the step, and collects the guards, bounds and checks on the way. Paths are not
+enumerated. ``branch`` executes both sides from the same store, which is copied on write, and ``join`` merges what
+differs into if-then-else expressions. At the end, ``enabled``, ``error`` and ``updates`` describe the step.
+
+A *footprint* records what a piece of code reads and writes, to show that the order of evaluation does not matter.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Conversion of symbolic values between types, and merging of values under a condition."""
+"""Conversion of symbolic values between types, and merging of values under a condition.
+
+``convert`` gives a value the leaves of a declared type, as storing it in a variable or a message requires. A value
+that can never have the type raises ``ConversionError``. If it fits in some states only, the condition goes to a
+callback, and the caller makes a model error or a bound of it. The result is canonical: equal values have equal
+leaves.
+
+``choose`` merges the values of two paths. It works leaf by leaf if they have a common type, item by item for
+collections of one kind, and otherwise keeps them apart as ``Cases``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Symbolic dicts, and the dict methods of declared maps."""
+"""Symbolic dicts, and the dict methods of declared maps.
+
+A dict that a rule builds is an ``Aggregate`` of key-value pairs, each with a presence condition. Keys may depend on
+the state, so a lookup compares its key with every entry. A store updates each entry that may match, and appends one
+that is present only if none does. Thus the present keys stay distinct and in insertion order.
+
+A declared map has a value for every key of its domain, so ``map_entry`` selects by index instead.
+"""
 
 from __future__ import annotations
 

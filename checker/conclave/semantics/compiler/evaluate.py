@@ -1,4 +1,10 @@
-"""Symbolic evaluation of the expressions of the core language, in Python's evaluation order."""
+"""Symbolic evaluation of the expressions of the core language, in Python's evaluation order.
+
+Start with ``EXPRESSIONS``, at the end, which has a function for each kind of node. Most of them evaluate the operands
+and leave the operation to the module for it, such as ``operators.py`` or ``subscripts.py``. An operand that Python
+may skip, in ``and``, ``or`` or a conditional expression, is evaluated under the condition that it is reached. Its
+side effects and model errors therefore count only in those states.
+"""
 
 from __future__ import annotations
 

@@ -284,7 +284,7 @@ class Evaluator(ABC):
             raise node.refuse(str(problem), remedy) from None
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
-        """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
+        """Convert an object for storing it in the state. See ``Context.keeps_numbers``."""
         context = self.context
         value = self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:

@@ -1,4 +1,13 @@
-"""Symbolic execution of statements and functions. Calls are inlined and loops are unrolled."""
+"""Symbolic execution of statements and functions. Calls are inlined and loops are unrolled.
+
+``execute_function`` binds the arguments and runs an ``Executor`` over the body. Both sides of an ``if`` are executed,
+and their local variables merged. A ``return``, ``break`` or ``continue`` saves the current path condition with the
+local variables, and sets it to false; the saved paths are merged where control resumes. A ``for`` loop runs its body
+for each possible element, under the condition that the element is present. A ``while`` loop is unrolled until no
+state can continue, or up to a limit beyond which it is a model error.
+
+If the evaluator collects mistakes, execution goes on after each one, and its result serves only to find more.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Built-in functions of Python and of the language, except reductions. See ``frontend.library.BUILTINS``."""
+"""Built-in functions of Python and of the language, except reductions. See ``frontend/library.py``."""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Iteration over symbolic collections and generators. Each element comes with a presence condition."""
+"""Iteration over symbolic collections and generators.
+
+The contents of a collection depend on the state, so iteration covers every element that it may have, each with a
+*presence condition*. ``to_list`` returns these entries, and ``visit`` passes them to a callback one at a time. A
+generator is a lazy ``Stream``: its clauses are unrolled when it is consumed, and only under the condition that the
+consumer wants more, so side effects and model errors happen where Python has them.
+
+Both functions also report whether Python guarantees the order. It does not for a set that a rule builds, and the
+caller must then refuse a result that depends on the order.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""``range``, ``enumerate``, ``zip``, ``reversed``, and the supported part of ``itertools``."""
+"""``range``, ``enumerate``, ``zip``, ``reversed``, and the supported part of ``itertools``.
+
+Each function in ``BUILTINS`` returns a ``Stream``, which produces its elements with their presence conditions when it
+is consumed (``iteration.py``). Only a ``range`` with constant bounds is a constant. A stream pushes its elements to
+the consumer, so two streams cannot advance in lockstep. ``zip`` therefore follows one argument and reads the others
+in advance, as ``reversed`` reads its own. ``_prefetched`` refuses the call if that could differ from Python's lazy
+reading.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""The methods of lists and tuples. Queues share them: a queue is read as a list, and the result is stored back."""
+"""The methods of lists, tuples and deques.
+
+A list is an ``Aggregate`` with a slot for each item that it may have, and a condition under which the slot is filled.
+An item's index is thus an expression: the number of present items before it (``sequences.py``). A method that mutates
+reads the entries, builds new ones, and writes them back. The queues in the state share these methods: a queue is read
+as a list, and the result is converted back, with a check of its capacity.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace

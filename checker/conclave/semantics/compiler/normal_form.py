@@ -1,7 +1,7 @@
 """Normalizes unbounded counters after each compiled step, by shifting each kind down until its minimum is 0.
 
 For example, the terms (3, 5, 4) become (0, 2, 1). This is the symbolic counterpart of ``normal_form`` in
-``conclave.language.data.counters``.
+``language/data/counters.py``.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,4 +1,11 @@
-"""Unary and binary operators on symbolic values."""
+"""Unary and binary operators on symbolic values.
+
+``binary`` chooses the meaning by the kinds of its operands: a special method of a user's class, an operation on sets,
+sequences or dicts, or integer arithmetic. Expressions have no floats or strings, so those operations, and ``/`` and
+``**``, are computed by Python for all possible operands (``tabulation.py``). Division by zero and a negative shift
+count are model errors. Unbounded counters allow only an increment and a difference, since these commute with shifting
+all counters down.
+"""
 
 import operator
 from collections import Counter, defaultdict

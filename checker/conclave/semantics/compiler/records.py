@@ -1,4 +1,10 @@
-"""Records, dataclasses, named tuples and enums: construction, copying, ``type`` and ``isinstance``."""
+"""Records, dataclasses, named tuples and enums: construction, copying, ``type`` and ``isinstance``.
+
+A declared ``Record`` is built as a typed ``Value``, and an instance of a dataclass or named tuple as an ``Aggregate``
+of its fields. Mutable ones go into a ``Box``, so that they can be aliased as in Python. An instance is nothing but
+its fields here, so a class that customizes construction or copying is tabulated or refused. The class of a value may
+depend on the state, as for a union of messages; ``class_of`` then returns ``Cases``.
+"""
 
 from collections import defaultdict, deque
 from dataclasses import replace

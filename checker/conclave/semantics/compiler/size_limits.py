@@ -1,4 +1,10 @@
-"""Rejects early a model that would take too long to compile, and suggests the largest size that would work."""
+"""Rejects early a model that would take too long to compile, and suggests the largest size that would work.
+
+``compile_limits`` first counts the rule instances and the size of a state. If one is too large, bisection finds a
+parameter value that fits. It then meters the compilation (``meter.py``), and at two thresholds compiles small
+instances of the model to extrapolate the total. The limits count work and not seconds, so the outcome is the same on
+every machine. ``too_many_initial`` is the corresponding test for the initial states of an explicit search.
+"""
 
 import math
 from collections.abc import Callable, Iterator

@@ -1,4 +1,13 @@
-"""The values of symbolic execution: typed tuples of expressions, Python objects, and references."""
+"""The values of symbolic execution: what an expression of the core language evaluates to.
+
+- Data: a ``Value`` has a declared type and an expression for each leaf. An ``Aggregate`` is a Python collection, held
+  item by item. ``Cases`` are alternatives without a common type, each under its condition.
+- Constants: ``Static`` and ``Opaque`` wrap Python objects that do not depend on the state.
+- References: a ``Place`` names cells of the state, an ``Alias`` is a local variable's view of a place, and a ``Box``
+  is a mutable object on the heap.
+
+Data is immutable. What a reference holds is kept in the ``Context``, so both sides of a branch can share all values.
+"""
 
 from __future__ import annotations
 

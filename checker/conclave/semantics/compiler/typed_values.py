@@ -1,4 +1,10 @@
-"""Builds symbolic values from expressions and Python objects, and takes them apart as their types prescribe."""
+"""Builds symbolic values from expressions and Python objects, and takes them apart as their types prescribe.
+
+A ``Value`` is a flat tuple of leaves. The functions here find a record's fields, a map's values, an optional's
+payload and a union's variants in that tuple, and compute a value's ordinal. They are the symbolic counterpart of the
+types in ``language/data/``, and must use the same encoding as their ``split`` and ``join``. ``from_plain`` goes the
+other way, from a Python constant to the kind of symbolic value that behaves like it.
+"""
 
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Collection, Sequence

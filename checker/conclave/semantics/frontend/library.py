@@ -1,4 +1,10 @@
-"""Lowers calls of the built-in and standard-library functions that a model may use."""
+"""Lowers calls of the built-in and standard-library functions that a model may use.
+
+``lower_call`` looks the callee up in ``_LOWERINGS``, by the function object and not by its name, so aliases work and
+a user's own ``max`` is left alone. Each lowering has the signature of its Python function, and a call that does not
+fit becomes a ``Refused`` node. Functions such as ``map``, ``filter`` and ``divmod`` are rewritten to generators and
+lambdas. The back ends therefore implement only the reductions and the names in ``BUILTINS``.
+"""
 
 from __future__ import annotations
 

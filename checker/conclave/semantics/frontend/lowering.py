@@ -1,4 +1,13 @@
-"""Lowers Python syntax trees to the core language. Unsupported constructs become ``Refused`` nodes."""
+"""Lowers the syntax tree of a Python function to the core language.
+
+``lower`` is the entry point: one recursive pass, with a method for each kind of syntax node. It tells local names
+from outer ones, makes truth tests explicit, and rewrites ``match``, chained comparisons and comprehensions to simpler
+nodes. A value that Python evaluates once is kept in a temporary, whose name begins with ``%``. Lowering knows neither
+the model nor its parameters, so its result is cached for each function.
+
+Unsupported Python does not stop the pass. It becomes a ``Refused`` node with the problem and a remedy, so that all
+mistakes in a function can be reported together.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Recovers the syntax tree of a model's function, with source positions, and checks that it matches the bytecode."""
+"""Recovers the syntax tree of a model's function, with source positions, and checks that it matches the bytecode.
+
+The interpreter runs the function, while the compiler reads its text, so the two must be the same program.
+``source_of`` parses the file, picks the definition by its first line, name and parameters, and compiles the text
+again to compare it with the function's code. A file that has changed since its import is a ``ModelMistake``. Only the
+shipped fault models and properties, and the functions that pytest has rewritten, skip the comparison.
+
+The functions named ``..._at`` find the syntax at a position, for messages and explanations.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""JIT-compiles the steps and predicates of a transition system for explicit-state search."""
+"""JIT-compiles the steps and predicates of a transition system for explicit-state search.
+
+``compile_native`` lays out the state, emits one LLVM module with the functions ``step`` and ``check``, and compiles
+it in a thread. The resulting ``NativeSystem`` hands out their addresses, which the search kernels call, and the
+packed initial states. Predicates and weights that are needed later get small modules of their own.
+
+A large system starts with unoptimized code, and a long search switches to code that another process has optimized.
+Both yield the successors in the same order, so the switch changes no result.
+"""
 
 from __future__ import annotations
 

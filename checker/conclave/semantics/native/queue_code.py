@@ -1,4 +1,4 @@
-"""Emits LLVM IR for operations on queues in the encoding of ``conclave.semantics.native.queues``.
+"""Emits LLVM IR for operations on queues in the encoding of ``queues.py``.
 
 Pushing to a full queue or reading an unused slot gives an arbitrary result but never traps.
 """

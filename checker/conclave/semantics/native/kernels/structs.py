@@ -1,4 +1,10 @@
-"""Structs and constants shared by Python and the search kernels: the search, its shards and its compression tree."""
+"""Structs and constants shared by Python and the search kernels: the search, its shards and its compression tree.
+
+Python allocates these structs and fills them in, and a kernel gets their addresses; ``fields.py`` derives the layout
+for both from the annotations. Start with ``Control``, the root of an in-memory search. It points to the compiled
+model, to the ``Tree`` that compresses each state to a *root* of at most 64 bits, and to the ``Shard`` structs, each
+with a part of the visited set. Fields that several threads write have cache lines of their own.
+"""
 
 from __future__ import annotations
 
