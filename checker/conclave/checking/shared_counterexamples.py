@@ -35,7 +35,7 @@ def refutations(request: Request, names: Collection[str], violations: Iterable[V
 
 
 def _is_open(verdict: Verdict) -> bool:
-    """A ✓ for few early timeouts says nothing of a run that has more."""
+    """A *holds* for few early timeouts says nothing of a run that has more."""
     if verdict.outcome is Outcome.HOLDS:
         return any(limit.kind is LimitKind.TIMING for limit in verdict.limits)
     return not verdict.is_final and verdict.cause is not Cause.MODEL_ERROR  # that has to be fixed first

@@ -1,1 +1,15 @@
-"""Looks beyond the horizon, before a property is said to hold up to it. ``look.py`` is the entry point."""
+"""Looks beyond the horizon, before a property is said to hold up to it.
+
+The *horizon* is the states in which a bound (``within``) cuts off a step. A bug may lie just behind it, or in a loop
+in which terms grow forever, so such verdicts are tested on two copies of the model:
+
+- The *counted model* has unbounded counters for the numbers that only grow, and ``within`` limits their spread.
+  ``number_flow.py`` guesses these numbers, the compiler checks the guess, and ``counting.py`` searches the copy.
+- The *lifted model* ignores its bounds (``lifting.py``), and has too many states to search. ``look.py`` takes walks
+  in it (``stepper.py``, ``schedules.py``), on which ``bad_states.py``, ``bad_prefixes.py`` and ``loops.py`` look for
+  violations. ``induction.py`` proves that a loop with growing numbers repeats forever, and ``findings.py`` makes a
+  verdict of a run.
+
+Start with ``revision.py``, the entry point, then read ``look.py``. To save time, both parts may run in other
+processes during the engine's search (``scout.py``, ``sending.py``, ``errands.py``).
+"""

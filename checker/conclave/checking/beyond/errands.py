@@ -1,4 +1,7 @@
-"""All that the two parts of the look depend on, apart from the model. Equal errands have equal results."""
+"""The errands of the scouts: all that the search of the counted model and the walks depend on, apart from the model.
+
+Equal errands have equal results, so a report from another process can stand in for the work (``scout.py``).
+"""
 
 from collections.abc import Collection, Mapping
 from typing import NamedTuple

@@ -1,4 +1,13 @@
-"""The step after every engine: runs of the model without its bounds test each "holds up to the horizon"."""
+"""Tests each "holds up to the horizon" on runs of the lifted model, which ignores its bounds.
+
+``look_beyond`` first repeats the counterexamples of the counted model. It then shares a fixed amount of work between
+random walks, which are checked for bad states and prefixes, and the searches for loops (``loops.py``). Fair runs
+after a few faults follow, and random runs in machine code if the walks were still finding new states. If a number
+outgrows a type that may be extended, the search begins again with a wider one.
+
+The walks are a sample: they can overturn a verdict, but prove none. They are seeded and limited by work, not by the
+clock, so the result is the same on every machine.
+"""
 
 from collections.abc import Collection, Mapping
 from contextlib import suppress

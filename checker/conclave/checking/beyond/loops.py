@@ -1,4 +1,11 @@
-"""Searches for a fair run that violates an LTL formula, and returns to the same state with other numbers."""
+"""Searches for a fair run that violates an LTL formula, and returns to the same state with other numbers.
+
+Such a run has no cycle, since its terms grow. ``LoopSearch.attempt`` follows a repeating schedule that avoids the
+formula's goals, and takes as a candidate each stretch whose ends have the same *outline*: the state without its
+growing numbers and histories. ``examine`` tests that the candidate violates the formula and is fair, and asks
+``induction.py`` to prove that it repeats forever. A proved loop is a counterexample. One that repeats many times
+without a proof makes the verdict *unknown*.
+"""
 
 from collections.abc import Iterator
 from contextlib import suppress

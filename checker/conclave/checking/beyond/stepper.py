@@ -1,4 +1,12 @@
-"""Takes steps in a model, remembers their results, and counts the work."""
+"""Takes steps in a model with the interpreter, remembers their results, and counts the work.
+
+A ``Stepper`` builds a state graph on demand: it has one ``Vertex`` for each state seen, and executes each edge once.
+A step is named by a ``Move``, which gives the place of its message in the link and not its contents. The moves of a
+``Walk`` can therefore be repeated from a state with other numbers, as in the next round of a loop.
+
+Every operation is charged to a ``Work`` budget, and raises ``OutOfWork`` when that is spent. The searches beyond the
+horizon, the shrinking of counterexamples and the replay of saved runs all use this in place of a clock.
+"""
 
 from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager

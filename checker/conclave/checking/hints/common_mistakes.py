@@ -1,4 +1,11 @@
-"""Diagnoses common mistakes in first drafts of a model from the results of a search."""
+"""Diagnoses common mistakes in first drafts of a model from the results of a search.
+
+There are three independent diagnoses. ``mark_if_trivial`` warns of a model with one state or without any leader, and
+marks uniqueness as vacuous in the latter. ``violation_hints`` examines counterexamples for two leaders that differ in
+something like a term, and for a step that only a bound written as a guard disables. ``out_of_range_hint`` tells from
+a number's history whether its type is too narrow or it grows forever. The hints are guesses, so each names the
+condition under which its remedy is right.
+"""
 
 import ast
 import linecache

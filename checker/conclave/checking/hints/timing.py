@@ -25,7 +25,7 @@ _IN_TRANSIT = frozenset(("count", "between"))
 
 
 def with_timing_notes(result: Run) -> Run:
-    """Add what the ✓ of a user's model assume away, and how to end a loop that its timing allows."""
+    """Add the timing that each *holds* of a user's model assumes, and how to end a loop that its timing allows."""
     model = result.model
     if not subject_of(model).has_editable_rules:
         return result

@@ -1,4 +1,12 @@
-"""Imports from a model's own folder. Each folder has its own modules, so equal names in two folders do not clash."""
+"""Lets a model import its *siblings*, the modules in its own folder.
+
+One process may load models from several folders, each with its own ``helpers.py``. ``sibling_imports`` therefore
+keeps a set of modules for each folder. While a model loads, it puts the folder on ``sys.path``, removes other
+folders' siblings from ``sys.modules``, and records what is imported.
+
+Siblings are compiled from their source. Python's bytecode cache can miss a quick edit, and the interpreter would then
+run other code than the compiler reads.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Probabilistic model checking of one configuration as an MDP: the probability and expected cost of reaching a goal."""
+"""Probabilistic model checking of one configuration: the probability and the expected cost of reaching a goal.
+
+``compute_chances`` reads the state graph as a Markov decision process, in which the scheduler chooses the step and
+chance its outcome. It turns the goal and the model's ``counted`` costs into a query for ``engines/probability/``,
+which finds the minimum and the maximum over all fair schedulers. If a scheduler can miss the goal, the result has a
+replayed run into such a trap. A query in which a run may reach the horizon is refused, since the probabilities beyond
+it are unknown.
+
+``almost_sure_notes`` tells the reader of a lasso with random choices what still holds with probability 1.
+"""
 
 from __future__ import annotations
 

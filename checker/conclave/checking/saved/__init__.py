@@ -1,1 +1,6 @@
-"""Counterexamples in files, and their replay in a model or a program that may have changed."""
+"""Counterexamples in files, and their replay in a model or a program that may have changed.
+
+``saved_run.py`` is the format. Start with ``replaying.py``, which finds sizes that suffice for the run. It has
+``following.py`` take the steps in the interpreter, and ``judging.py`` decide whether the result still violates the
+property. Nothing in a file is trusted: only enabled steps are taken, and the property is evaluated again.
+"""

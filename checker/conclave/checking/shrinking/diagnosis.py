@@ -1,4 +1,4 @@
-"""What the shrinking of a counterexample adds to its *Why*."""
+"""What the shrinking of a counterexample adds to its explanation, which reports show as *Why*."""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,4 @@
-"""Names the timing that each ✓ of a model with timeouts rests on."""
+"""Names the timing that each *holds* of a model with timeouts assumes."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -21,7 +21,7 @@ RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; le
 
 
 def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Run:
-    """Limit each ✓ to the timing that was checked. ``covered``: the budgets that are larger than the model's."""
+    """Limit each *holds* to the timing that was checked. ``covered``: the budgets that are larger than the model's."""
     model = request.model
     budget = budget_of(model)
     assert budget is not None

@@ -1,7 +1,7 @@
-"""Turning the raw results of searches and provers into verdicts, with counterexamples that the interpreter has
-replayed.
+"""Turns the raw results of searches and provers into verdicts, whose counterexamples the interpreter has replayed.
 
-Start with ``states.py`` (state properties), then read ``graph_analysis.py`` and ``temporal.py`` (temporal
-properties). ``bdd.py``, ``termination.py`` and ``actors.py`` serve other engines. ``simplification.py`` prepares
-traces for display.
+Start with ``states.py`` (state properties), then read ``temporal.py`` (LTL and CTL). ``horizon.py`` withholds a
+*holds* that is due only to a bound, and ``unknown.py`` gives each *unknown* a reason and a remedy.
+``simplification.py`` prepares counterexamples for display, ``certificates.py`` writes proofs to files, and
+``credits.py`` names the engines that have decided.
 """

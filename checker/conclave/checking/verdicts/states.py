@@ -1,4 +1,10 @@
-"""Turns a finished exploration into verdicts on state properties, with statistics for the search and each rule."""
+"""Turns a finished exploration into verdicts on state properties, with statistics for the search and each rule.
+
+Start with ``exploration_result``. The search knows only the number of the first state that violates each property.
+The interpreter replays the path to that state and evaluates the property again, and only then is it *violated*. A
+model error is found again in the same way. Any other property *holds* if the search is complete, perhaps vacuously,
+and is otherwise *unknown*, with the extent and the remedy from ``stop_reason``.
+"""
 
 from collections.abc import Container, Sequence
 from dataclasses import replace

@@ -1,4 +1,12 @@
-"""Verdicts on temporal properties (LTL and CTL), decided on the state graph of a complete exploration."""
+"""Verdicts on temporal properties (LTL and CTL), decided on the state graph of a complete exploration.
+
+``temporal_verdict`` evaluates the formula's atoms in all states, and has ``engines/liveness/`` decide it under
+fairness. A counterexample is a lasso, a bad prefix, or a path to a dead end; the interpreter replays and confirms it.
+For a claim with probability 1, a loop with random choices counts only if chance cannot force the run out of it.
+
+A formula that holds is tested further. It is marked if it holds vacuously, and becomes *unknown* if it holds only
+because the horizon cuts runs off (``horizon.py``), or if a timeout can starve.
+"""
 
 import time
 from collections.abc import Iterator, Sequence

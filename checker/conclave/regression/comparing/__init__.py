@@ -1,6 +1,15 @@
 """Comparing two versions of a model (``conclave diff``), and mutation testing (``conclave mutate``).
 
-Start with ``versions.py``, which chooses the method. ``difference.py`` labels both state graphs with what is observable
-(``observations.py``), and looks for a run that only one version has (``trace_inclusion.py``). ``by_rules.py`` needs no
-graph. ``changed_models.py`` finds the versions in a Git repository. For mutants, start with ``mutation_testing.py``.
+Start with ``versions.py``, which chooses among three methods. Runs are compared by what is observable in them
+(``observations.py``).
+
+- State graphs: ``difference.py`` explores both versions, and ``trace_inclusion.py`` looks for a run that only one
+  has.
+- A proof that the rules agree: ``miter.py`` has the argument, and ``equivalence.py`` asks Z3. ``beyond_horizon.py``
+  tests what the proof leaves out.
+- Runs that tell the versions apart: ``lockstep.py`` takes them, and ``aimed_runs.py`` steers them.
+
+``by_rules.py`` combines the last two, which need no graph. ``changed_models.py`` finds the versions in a Git
+repository, and ``old_tree.py`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``
+generates them.
 """

@@ -1,4 +1,13 @@
-"""Compares two versions without listing their states: by a proof, or by a run that tells them apart."""
+"""Compares two versions without listing their states: by a proof, or by a run that tells them apart.
+
+``RuleComparison`` compiles both versions with one expression factory, so that unchanged rules become the same
+objects. If their variables correspond, it builds a miter (``miter.py``), and tries to prove that the other rules
+agree, in all states or under invariants. It also runs both versions in lockstep: at random, or from the states in
+which a search has found the rules to disagree.
+
+``versions.py`` calls these methods in turn, and reads ``proof`` and ``difference``. If it gets neither, the question
+is open, and ``obstacle`` says why.
+"""
 
 from __future__ import annotations
 

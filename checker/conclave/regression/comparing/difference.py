@@ -1,4 +1,12 @@
-"""The difference between two versions of a model: in verdicts, in costs, and in the runs that can be observed."""
+"""The difference between two versions of a model: in verdicts, in costs, and in the runs that can be observed.
+
+``behavior_difference`` explores both versions completely, labels each state with what is observable in it
+(``observations.py``), and checks trace inclusion in both directions (``trace_inclusion.py``). The result has a
+shortest run that only the old version has, and one that only the new version has, each replayed. If a graph does not
+fit, the difference is unknown.
+
+``VersionChange`` is the whole answer of ``conclave diff``, whichever method has found it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Mutation testing: finds the configuration and the property that distinguish each mutant from the original."""
+"""Mutation testing: finds the configuration and the property that distinguish each mutant from the original.
+
+``run_mutants`` first checks the original in the configurations of its suite, and with each common fault that the
+suite omits. Each mutant (``mutants.py``) then goes through these baselines in a worker. A configuration in which its
+state graph has the original's fingerprint is skipped. The mutant is *caught* if a verdict differs from the suite, and
+*noticed* if only recorded figures do. Otherwise it has *survived*, unless no configuration shows any difference in
+behavior, and it is *equivalent*. A survivor points to a missing property or configuration.
+"""
 
 import hashlib
 import time

@@ -1,4 +1,10 @@
-"""Versions of a model, and the checkout of an old revision, whose modules are kept separate from the current ones."""
+"""Loads a version of a model from a Git revision, with its modules kept apart from the current ones.
+
+``load_version`` takes a name such as ``HEAD~1:model.py``, and unpacks that revision into a temporary folder. Both
+versions may import modules of the same names, and may do so at any time. So all code of the old one must run inside
+``OldTree.entered``, which swaps the repository's entries in ``sys.modules``, ``sys.path`` and the working directory
+for those of the old tree, and back. Conclave itself and installed libraries are never swapped.
+"""
 
 from __future__ import annotations
 

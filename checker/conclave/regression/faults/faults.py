@@ -1,4 +1,11 @@
-"""The faults that a model has, and the parameters that switch one of each on."""
+"""The faults that a model has, and the parameters that switch one of each on.
+
+Start with ``faults_of``. The faults of the environment are listed in ``GENERAL``, and a model has those whose
+parameters it inherits. Its own faults come from the declarations of its parties and networks, and from its ``@fault``
+rules. The switch of such a rule is the parameter that is named after it, or else is guessed from the parameters that
+it reads. The source does not tell a budget from a protection, so each plausible choice becomes a variant of the
+fault. ``switched_off`` gives the configuration without faults, from which each row starts.
+"""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,4 +1,10 @@
-"""The table of faults as plain data, which does not refer to the model and so can come from another process."""
+"""The table of faults as plain data, and its wording.
+
+A ``FaultTable`` has a ``FaultRow`` for each fault or pair that was checked, and a reason for each that was not. A row
+holds only if all its properties do. It keeps a ``Violation`` for each one that fails, with the command that shows the
+counterexample in place of the trace. Nothing here refers to the model, so a row can come from another process. The
+command prints these objects, and the Python interface returns them.
+"""
 
 import builtins
 import shlex

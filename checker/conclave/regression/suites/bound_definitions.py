@@ -1,4 +1,11 @@
-"""All that the condition of a ``within`` depends on. A bound can change while its text stays the same."""
+"""Finds all that the condition of a ``within`` depends on, since a bound can change while its text stays the same.
+
+A suite must notice if a proof covers less than the recorded one. ``BoundFinder.define`` takes a backward slice of the
+model's source: from the condition through local variables, arguments, enclosing branches and called methods, down to
+parameters, types and constants. Names are matched by spelling, which may include more than the bound reads. The
+result is a digest of that code and these values, which ``limits.py`` records. It depends neither on comments and
+layout nor on the version of Python.
+"""
 
 import ast
 import hashlib

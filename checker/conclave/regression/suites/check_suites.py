@@ -1,4 +1,11 @@
-"""Checks the configurations of suites in parallel, in one process per core or on a cluster."""
+"""Checks the configurations of suites in parallel, in one process per core or on a cluster.
+
+``check_one`` binds the model, gets its verdicts (``deciding.py``), and holds them against the expectations
+(``compare.py``). An invalid model becomes part of its result, so that the other configurations are still checked.
+``check_all`` distributes the configurations, divides the memory among the workers, and yields the results in the
+given order. Those that need all cores, or whose states mean nothing in another process, stay in this one. If the
+system kills a worker of the local pool, its configuration is tried once more in a new process.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -166,7 +173,7 @@ def bound_model(configuration: Configuration) -> Model:
             bound = instantiate(model, parameters)
             break
         except NoEffect as refusal:
-            if not configuration.sizes:  # keep recorded suites working: release 2360ba6 accepted such parameters
+            if not configuration.sizes:  # a recorded suite may be of a release that accepted such parameters
                 raise
             del parameters[refusal.parameter]
             ignored.append(_ignored(refusal, configuration))

@@ -1,4 +1,10 @@
-"""Writes the ledger of a configuration: goes through its expectations, and looks for the result that covers each."""
+"""Holds the result of a configuration against its suite, and writes the ledger.
+
+``compare`` goes through the expectations, and looks for the part of the result that covers each: outcomes, limits of
+proofs, lengths of counterexamples, sizes, dead rules and costs. An expectation that nothing covers becomes an
+*unchecked* entry, so a check cannot pass by leaving something out. A property that the suite does not mention is
+expected to hold. The functions named ``..._entry`` at the end give the values that ``record.py`` writes.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

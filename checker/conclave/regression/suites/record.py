@@ -1,4 +1,12 @@
-"""Records results in suite files. Comments and layout are preserved, and each file is replaced atomically."""
+"""Records results in suite files, and preserves their comments and layout.
+
+``_with_results`` computes each configuration as it should be, and ``_changes`` compares that with the file, key by
+key. Only the keys that differ are edited, and only for complete checks. A new violation gets an empty reason, which
+fails the suite until the user fills it in.
+
+A check can take long, so ``record`` locks the file, reads it again, and replaces it atomically. It keeps what was
+edited meanwhile, and refuses the result of a configuration whose inputs have changed.
+"""
 
 import contextlib
 import fcntl

@@ -1,6 +1,8 @@
 """Runs the explorer in this process and other engines in workers, until every property is decided.
 
-There is no thread for that. The explorer's reports and its polls of the deadline give this module its moments.
+No thread coordinates them. The portfolio acts whenever the explorer reports progress or polls its deadline: it then
+collects the workers' answers, and hands out turns as ``race.py`` prescribes. At the end, their answers are merged
+with the explorer's, and a contradiction is an error.
 """
 
 from __future__ import annotations

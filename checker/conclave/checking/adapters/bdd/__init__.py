@@ -1,1 +1,5 @@
-"""The engine ``bdd``. The package ``conclave.engines.bdd`` finds its proofs."""
+"""The engine ``bdd``: verdicts from the proofs with decision diagrams that ``engines/bdd/`` finds.
+
+``engine.py`` declares the engine, and ``verdicts.py`` does the work: it runs the prover, has Z3 confirm each proof,
+and writes and checks certificates. ``vacuity.py`` finds the temporal properties that hold vacuously.
+"""

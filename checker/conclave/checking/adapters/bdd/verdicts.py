@@ -1,4 +1,10 @@
-"""Verdicts of the BDD engine. Z3 confirms each proof, and the interpreter replays each counterexample."""
+"""Verdicts of the BDD engine, and the check of its certificates.
+
+``BddCheck`` compiles the model once for each encoding of its links, from sets to exact queues, and takes the findings
+of the prover as they come. The interpreter replays each counterexample. Before a proof counts, random runs compare
+the compiled model with the interpreter, and Z3 checks the proof's obligations without the diagrams. If Z3 refutes
+one, the proof is dropped. If Z3 runs out of time, the verdict is *holds*, marked as not wholly confirmed.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace

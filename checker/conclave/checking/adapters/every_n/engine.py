@@ -1,4 +1,13 @@
-"""The engine ``every-n``: parameterized verification, which proves a property for every number of nodes."""
+"""The engine ``every-n``: parameterized verification, which proves a property for every number of nodes.
+
+Start with ``EveryNEngine._check``. It first searches the smallest instances, since a false property fails there
+sooner than its proof does. It then proves each invariant by induction, and the other properties by termination. A
+proof counts only after its formulas have been validated against the compiled model, and after small instances and
+random runs have not contradicted it. A property without a proof is *violated* if a small instance shows that, and
+otherwise *unknown*, with the step at which the proof fails.
+
+Beside the explorer, the engine reports only proofs: its counterexamples would be about another number of nodes.
+"""
 
 from __future__ import annotations
 

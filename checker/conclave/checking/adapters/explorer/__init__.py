@@ -1,1 +1,6 @@
-"""The engine ``explorer``. The packages ``conclave.engines.search`` and ``conclave.engines.liveness`` do its work."""
+"""The engine ``explorer``: explicit-state model checking, with ``engines/search/`` and ``engines/liveness/``.
+
+Start with ``engine.py``, which searches the states and decides the state properties. ``graph_analysis.py`` then
+decides the temporal ones on the state graph. If compiling takes long, ``tiers.py`` lets the interpreter find the
+states meanwhile.
+"""

@@ -1,4 +1,12 @@
-"""The engine ``explorer``: explicit-state model checking. It decides all properties if the states can be enumerated."""
+"""The engine ``explorer``: explicit-state model checking. It decides all properties if the states can be enumerated.
+
+A check has two phases. ``_explore`` searches breadth first, in memory, on disk or on a cluster, and reports each
+violation of a state property when it is found. It ends early only if nothing that was asked needs the other states.
+``_decide`` then makes the verdicts: it audits the machine code of a complete search against the interpreter, and
+passes the state graph to ``graph_analysis.py`` for temporal properties, costs and probabilities.
+
+A search that runs out of time or memory keeps its counterexamples, and leaves everything else *unknown*.
+"""
 
 from __future__ import annotations
 

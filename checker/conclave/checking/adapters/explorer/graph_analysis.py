@@ -1,4 +1,10 @@
-"""The explorer's second phase: temporal properties, cost bounds and probabilities on the finished state graph."""
+"""The explorer's second phase: temporal properties, cost bounds and probabilities on the finished state graph.
+
+``analyze_graph`` builds the graph, evaluates the atoms of all formulas in one pass, and decides each property
+(``verdicts/temporal.py``). After a search with symmetry reduction, it tries the quotient graph first, and searches
+all states only for the properties that this leaves open. After a search on a cluster, it searches again on this
+machine. Each finding is stored as soon as it is known, so that a limit or Ctrl-C makes only the rest *unknown*.
+"""
 
 from __future__ import annotations
 

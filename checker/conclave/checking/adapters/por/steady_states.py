@@ -18,7 +18,7 @@ from conclave.language.rules import RuleKind
 
 _MAX_HALTS = 100_000
 _MAX_STATES = 5_000_000
-"""With more, the runs have not come to rest, and the explorer is as likely to decide."""
+"""With more, the runs have not settled, and the explorer is as likely to decide."""
 
 
 def runs_from(exploration: Exploration, halts: Int64Array, rules: Collection[int]) -> RunGraph:

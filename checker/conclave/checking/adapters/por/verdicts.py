@@ -1,4 +1,13 @@
-"""Verdicts of a search with partial-order reduction. The package ``confluence`` says what such a search preserves."""
+"""Verdicts of a search with partial-order reduction.
+
+``ReducedCheck`` collects the conditions that the requested properties observe, has a reduction proved that preserves
+them (``engines/confluence/conditions.py`` has the argument), and explores the reduced system. If stubborn sets could
+put a step off forever, along a cycle, it searches again without them. A stored path lacks the eager steps, so they
+are put back before a counterexample is shrunk and replayed.
+
+What the reduced graph cannot decide, such as whether a link of a given capacity fills up, is *unknown* with the cause
+``UNSUPPORTED``, and is left to the explorer.
+"""
 
 from __future__ import annotations
 

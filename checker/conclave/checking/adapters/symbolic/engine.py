@@ -1,4 +1,13 @@
-"""The engines ``bmc``, ``pdr`` and ``induction``. A SAT or SMT solver decides; the interpreter replays its runs."""
+"""The engines ``bmc``, ``pdr`` and ``induction``, in which a SAT or SMT solver decides.
+
+All three are a ``SymbolicEngine``, which compiles the model once and goes through its *stages*: each is a method and
+an effort, tried on every property that is still unknown, with a share of the remaining time. ``state_verdict``
+decides a state property. ``lasso_verdict`` decides an LTL formula by the states in which runs end, or else searches
+for a lasso. ``induction`` first tries a proof from the model's lemmas (``lemma_verdicts.py``).
+
+The interpreter replays each counterexample, and random runs compare it with the compiled model before *holds*. A
+bounded search without a violation is *unknown*, unless it is known to cover all runs.
+"""
 
 from __future__ import annotations
 
