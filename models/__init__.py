@@ -1,5 +1,12 @@
-"""The shipped models of election algorithms, one per file.
+"""The shipped models of election algorithms, one per file. They use the language and ``specs/``, and no engine.
 
-Each module's docstring gives the source, the assumptions and the properties. Start with ``plain/``, which has the five
-classic algorithms without options. ``mistakes/`` has variants with the bugs of real systems.
+Each module's docstring gives the source, the assumptions and the properties. Start with ``plain/``, which has the
+five classic algorithms without options. ``mistakes/`` has variants with the bugs of real systems. ``beginnings.py``
+and ``identities.py`` are mixins that several models share.
+
+To add a model, put a file here; ``conclave list`` finds it, and shows the first paragraph of its class docstring. Its
+expected results are a suite in ``specs/``, and a long proof for every n goes into ``specs/proofs/``.
+
+Users derive from these models, so their names are public. If you add a name to one, list it in
+``language/compatibility/shipped_additions.py``, so that a subclass which has that name already keeps its meaning.
 """

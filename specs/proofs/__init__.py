@@ -1,6 +1,6 @@
 """Lemmas and ranking functions that prove the shipped models for every number of nodes.
 
-Each model has one file with one class, ``Proof``, which continues the body of the model's class (see ``ProofIn``).
+Each proof is one file with one class, ``Proof``, which continues the body of the model's class (see ``ProofIn``).
 ``Proof`` cannot derive from the model, because the model's own subclasses must inherit the lemmas; only type checkers
 see the model as its base. ``ring.py`` is a short example.
 """
