@@ -37,6 +37,7 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
         ("code", "# Check a program"),  # the names of released pages and sections
         ("code", "# Actors"),
         ("real-systems", "## Unbounded counters"),
+        ("reductions", "# Partial-order reduction"),
         ("time and threads", "## Time and threads"),
         ("redis", "## Redis"),
         ("what is not accepted", "## What is not accepted"),

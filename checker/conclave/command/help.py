@@ -19,6 +19,7 @@ _PAGE_ALIASES = {
     "messages": ["quantities"],
     "play": ["output"],
     "real-systems": ["language-part-2"],
+    "reductions": ["por"],
 }
 """Topics whose pages have other names. The name of a page that has been released stays a topic."""
 

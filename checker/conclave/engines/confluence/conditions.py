@@ -36,7 +36,7 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
 * *Symmetry.* A condition is right only within the invariant, which need not be symmetric. So the search must never
   leave the states that steps and resets reach. These are symmetric if the symmetry commutes with steps *and* resets,
   which ``engines/search/symmetry/proof.py`` proves. In them, the images of eager steps under a symmetry satisfy (1) to
-  (3) as well, and so does the union of all. ``docs/reductions.md`` has all pairs of reductions.
+  (3) as well, and so does the union of all. ``README.md`` has all pairs of reductions.
 """
 
 from oxidd.bcdd import BCDDFunction as Bdd
