@@ -1,7 +1,12 @@
 """The audit before "holds": compiled steps and predicates are compared with the model's own Python.
 
 Counterexamples are replayed, so a compiler bug cannot fake a violation. The audit is the counterpart for proofs:
-differential testing on the very configuration that was checked. Start with ``comparison.py``, which compares one state.
-``by_coverage.py`` chooses the states after a search, and ``random_runs.py`` for engines that list no states.
-``discrepancy.py`` reports a difference, and ``unreached.py`` turns the same coverage into a note for the author.
+differential testing on the very configuration that was checked. It tests a sample of states, and is no proof.
+
+* ``comparison.py`` compares one state. Start here.
+* ``by_coverage.py`` chooses the states after a search: one for each branch that the search has taken, and random ones.
+  The branches come from ``semantics/compiler/branches.py`` and ``semantics/native/probes.py``.
+* ``random_runs.py`` serves the engines that list no states.
+* ``discrepancy.py`` reports a difference, with its line in the model.
+* ``unreached.py`` turns the same coverage into a note for the author.
 """

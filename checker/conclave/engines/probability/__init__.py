@@ -1,7 +1,13 @@
 """Probabilistic model checking: exact probabilities and expected values under all fair schedulers.
 
-A state graph with random choices is a Markov decision process (MDP). Start with ``queries.py``, which turns questions
-about a model into reachability and reward problems, and ``mdp.py``, the data structure. ``values.py`` solves these
-problems with ``end_components.py``, value iteration and exact policy iteration. ``umb.py`` exports an MDP.
-``almost_sure.py`` decides the claim "with probability 1", for which the end components suffice.
+A state graph with random choices is a Markov decision process (MDP): a scheduler picks a step, and chance picks its
+outcome. Start with ``mdp.py``, the data structure, and ``queries.py``, which turns questions about a model into
+reachability and cost problems.
+
+* ``end_components.py`` finds where a run can stay forever. That suffices for ``almost_sure.py``, which decides "with
+  probability 1".
+* ``values.py`` computes optimal values, as fractions or with a proven error bound, by ``policy_iteration.py`` or by
+  value iteration (``kernels_mdp.py``).
+* ``distribution.py`` computes the whole distribution of a cost.
+* ``umb.py`` exports an MDP for other model checkers.
 """

@@ -1,6 +1,10 @@
 """Automata-theoretic LTL model checking under weak and strong fairness.
 
-``buchi.py`` translates the negated formula, and ``emptiness.py`` combines it with the state graph and
-finds the fair SCCs; start there. ``shapes.py`` and ``streett.py`` avoid the automaton for common formulas.
-``short_lassos.py`` extracts a counterexample, and ``lasso_check.py`` validates it independently.
+A formula is violated if the product of the state graph and the automaton of its negation has a fair, accepting strongly
+connected component (SCC).
+
+* ``emptiness.py`` builds the product (``kernels_product.py``) and finds these SCCs. Start here.
+* ``buchi.py`` builds the automaton. ``shapes.py`` avoids it for common formulas, and ``streett.py`` keeps fairness
+  premises out of it.
+* ``short_lassos.py`` and ``fair_loops.py`` extract a counterexample, and ``lasso_check.py`` validates it independently.
 """
