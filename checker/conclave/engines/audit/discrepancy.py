@@ -1,4 +1,10 @@
-"""Builds the error for a difference between the compiled model and Python: the line, and each side's result."""
+"""Builds the error for a difference between the compiled model and Python: the line, and each side's result.
+
+Each ``..._discrepancy`` function returns an ``AuditError``, which takes the place of the verdict. To find the line,
+Python repeats the step or predicate under ``sys.settrace``, and the compiler's log of the same code is evaluated in the
+same state. The first ``if`` at which the two take different branches is shown. If there is none, the line is a guess,
+such as a guard that fails or an assignment to a variable that differs.
+"""
 
 from __future__ import annotations
 

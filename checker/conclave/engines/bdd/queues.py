@@ -1,4 +1,13 @@
-"""Flattens expressions to scalars: a queue becomes its slots or, if abstracted, the set of its messages."""
+"""Flattens expressions to scalars: a queue becomes its slots or, if abstracted, the set of its messages.
+
+``QueueFlattener`` rewrites an expression bottom-up. An exact queue is a list of slots, each with a flag and an element.
+An abstracted link is a ``MessageSet``, which has neither order nor counts. Whatever an expression asks beyond that,
+such as whether a received message has another copy, becomes an *input*: a variable that may take any value. So the
+result over-approximates the link.
+
+Two questions keep their precision on a set: whether it is empty, and ``any`` or ``all`` over its messages. Arithmetic
+on the length of a link without a capacity raises ``Unsupported``.
+"""
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass

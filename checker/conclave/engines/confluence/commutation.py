@@ -1,4 +1,10 @@
-"""A system as BDDs, and what both reductions ask of it: in which states two steps commute, and what a step hides."""
+"""A system as BDDs, and what confluence and stubborn sets ask of it: where two steps commute, and what a step hides.
+
+``AbstractSystem`` translates all steps, finds the dead cells, and closes the invariant under steps, shifts and resets.
+Start with its method ``compare``, which composes two steps in both orders. It compares the results cell by cell,
+ignoring dead cells, and compares links by what is cleared, dropped and appended, which is right for any length. If the
+effect of a step is not known well enough, that counts as a conflict, and so only costs reduction.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import reduce

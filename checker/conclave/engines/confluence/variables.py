@@ -1,4 +1,12 @@
-"""The BDD variables of a confluence proof: all scalar cells, and of each FIFO link only its first two messages."""
+"""The BDD variables of a confluence proof: all scalar cells, and of each FIFO link only its first two messages.
+
+Each bit has three adjacent variables: itself, and its ``NEXT`` and ``SECOND`` copies. The cells that only faults change
+come first in the order, then the flags that several processes read, then each process with its cells and incoming
+links. Numbers that are compared or added are interleaved by significance, which keeps arithmetic small.
+
+``Variables`` also has the operations that depend on this layout, above all preimages and their greatest fixpoint.
+Effort is counted in BDD nodes: a task that needs too many raises ``MemoryError``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Explains in one sentence why a lasso, a bad prefix or a dead end violates a temporal property."""
+"""Explains in one sentence why a lasso, a bad prefix or a dead end violates a temporal property.
+
+The input is a replayed trace and its formula. Start with ``explain_lasso``. Its sentence first says what repeats and
+why fairness allows that, or why the run may end. It then says what the formula lacks: in the words of the property's
+``ReportHints`` if it has any, and otherwise by matching the formula against common patterns (``describe_failure``).
+
+These sentences only describe the run. Its causes, such as a fault, are the subject of ``blame.py``.
+"""
 
 from collections.abc import Iterator, Sequence
 

@@ -1,4 +1,12 @@
-"""Explains a violation in one sentence: the decisive steps, their causes, and what a node did not yet know."""
+"""Explains a violation in one sentence: the decisive steps, their causes, and what a node did not yet know.
+
+For an invariant, the *events* are the steps whose writes make the last state bad. The causal graph (``causality.py``)
+gives the steps that each event depends on. Among them, the candidate causes are pauses, lost state, reordered messages,
+faults and timeouts, and the most surprising ones are tried first. A cause is named only if a replay without it avoids
+both the event and the violation (``counterfactual.py``).
+
+Other properties, and long traces, are left to ``blame.py``. Start with ``explain_violation``.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

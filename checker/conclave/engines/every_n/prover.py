@@ -1,4 +1,13 @@
-"""Proves the state properties of one model for every number of nodes."""
+"""Proves the state properties of one model for every number of nodes.
+
+``InvariantProver.prove`` strengthens a property with lemmas until the conjunction is inductive. There are three sources
+of lemmas, and the features of the model decide which are tried, and in which order: those that the model states, short
+clauses over its types (``invariants/``), and clauses that its rules suggest (``guessing/``). The last need the detailed
+translation, which is built only on demand.
+
+The result is a ``Proof``, or a ``ProofGap`` with the step at which it fails. A proof is about the formulas, so the
+caller must ``validate`` it against the model, and ask for its ``limits``, before it reports *holds*.
+"""
 
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial

@@ -1,4 +1,13 @@
-"""The labeled state graph of a finished exploration, built once and shared by all analyses of runs."""
+"""The labeled state graph of a finished exploration, built once and shared by all analyses of runs.
+
+``RunGraph`` connects a model with ``decide.py``, which knows only arrays. It takes the edges from the search, and
+evaluates the atoms of a formula in all states by machine code. Each logic needs its own variant of the graph
+(``graph_for``), with stuttering edges where a run may end and a sink for the steps that a bound cuts off. The path or
+lasso that comes back is decoded to steps of the model.
+
+A cycle of normalized states may stand for a run whose counters grow forever. Such runs need weaker fairness, and
+``check_growing`` decides them separately.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Reachability probabilities and expected costs in an MDP, minimized and maximized over fair schedulers."""
+"""Reachability probabilities and expected costs in an MDP, minimized and maximized over fair schedulers.
+
+``ReachabilityQuery`` reduces each question to a problem that ``values.py`` solves without regard to fairness. Fairness
+enters through the *traps*: a fair scheduler can miss the goal only by staying in one, so the minimum probability is 1
+minus the maximum probability of reaching a trap. End components are collapsed first, which makes the solution of the
+equations unique. For costs, only those without cost are collapsed, and one with a cost makes the maximum unbounded.
+
+``witness_run`` turns an optimal scheduler into a run that can be shown.
+"""
 
 from __future__ import annotations
 

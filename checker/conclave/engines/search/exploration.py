@@ -1,4 +1,12 @@
-"""Compiles a model and explores its states, within the limits on time and memory."""
+"""Compiles a model and explores its states, within the limits on time and memory.
+
+Start with ``explore``. It turns a ``Request`` into machine code and a ``SearchProblem``, and chooses a driver: a search
+in memory, one that may restart under symmetry, or one that uses a disk or a cluster. The search then runs in short
+slices. Between them, Python reports progress and violations, watches the deadline, and swaps in optimized code.
+
+The resulting ``Exploration`` decodes state numbers to states and traces. It is also returned if the search stops early,
+so a caller must check ``is_complete`` before it concludes that a property holds.
+"""
 
 from __future__ import annotations
 

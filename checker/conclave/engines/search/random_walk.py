@@ -1,5 +1,10 @@
 """Simulates single runs of a compiled model in native code, either at random or along a given list of labels.
 
+A walk calls the same step and check functions as a search, but keeps no visited set, so its memory does not depend on
+the number of states. A random run is determined by its seed. It favors steps that are no faults, and makes some rules
+rare, different ones in each run. Following a list skips the steps that are not enabled, which lets ``shrinking.py`` try
+a counterexample with steps left out.
+
 The functions on ``RandomWalk`` are kernels. ``Walker`` calls them from Python.
 """
 

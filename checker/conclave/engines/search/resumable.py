@@ -1,4 +1,12 @@
-"""A search that starts in memory, moves to disk when memory runs out, and saves checkpoints periodically."""
+"""A search that starts in memory, moves to disk when memory runs out, and saves checkpoints periodically.
+
+``ResumableSearch`` drives a ``MemorySearch`` or a ``DiskSearch``. Complete levels are what the two have in common: the
+move to disk copies them (``handover.py``), and repeats the expansion of the last one. Part of the memory is set aside
+for that move. A checkpoint of a search in memory consists of the same levels, so it can be resumed in either place. A
+search on disk saves a snapshot of its files.
+
+If the disk fails, a search on disk ends with OUT_OF_DISK. One in memory continues without its checkpoint.
+"""
 
 import tempfile
 import time

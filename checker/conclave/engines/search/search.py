@@ -1,4 +1,11 @@
-"""The interface of all searches for reachable states, wherever they store them."""
+"""The interface of all searches for reachable states, wherever they store them.
+
+A ``Search`` knows nothing of models: a state is an array of words, a step is a label, and rules and properties are
+indices. Callers refer to a state by its number. Memory, disk, cluster and symmetry reduction each have a subclass.
+
+A search cannot turn into another, so ``exploration.py`` advances a ``SearchDriver``, whose ``current`` search may
+change between two time slices. A ``PersistentSearch`` is a driver that holds files or machines.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Bit-blasts Z3 terms, and so a whole transition system, into an and-inverter graph over the bits of one state."""
+"""Bit-blasts Z3 terms, and so a whole transition system, into an and-inverter graph over the bits of one state.
+
+``BitBlaster`` translates Boolean and bit-vector terms with textbook circuits: ripple-carry adders, shift-and-add
+multipliers and barrel shifters. ``SystemCircuit`` applies it to an ``Encoding``, once. Each rule instance becomes a
+``CircuitStep``, with a cone for its guard and next state, and masks of the bits that it reads and writes.
+
+The SAT-based methods work on these circuits. They unroll a system by copying cones, which needs no Z3 terms, and tell
+from the masks which steps are independent.
+"""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

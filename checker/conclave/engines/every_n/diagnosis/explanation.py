@@ -1,4 +1,10 @@
-"""Turns the gap of a proof into a counterexample to induction, which the model's own Python replays."""
+"""Turns the gap of a proof into a counterexample to induction, which the model's own Python replays.
+
+``explain`` tries instances of growing size until a step violates the property or a stated lemma. ``search.py`` narrows
+the solutions to one plausible state, and the interpreter takes the step from there, which gives the executed lines and
+the effects. The resulting ``FailedProof`` shows the variables that the violation depends on. It also names a smallest
+set of facts that no sampled reachable state has together, since the missing lemma probably excludes these.
+"""
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress

@@ -1,4 +1,10 @@
-"""The state of a small instance as facts, each of which can be told to Z3, tested in a state, and printed."""
+"""The state of a small instance as facts, each of which can be told to Z3, tested in a state, and printed.
+
+Each entry of a variable is split into *parts*: a field of a record, a possible member of a set, a possible message on a
+link, or else the whole entry. A ``Fact`` gives one part one value, so a state is one fact for each part. ``parts_of``
+lists the parts of a model, and ``state_of`` turns chosen facts into a state for the interpreter. In between,
+``search.py`` chooses the facts one at a time.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""The atoms that a guessed lemma may have, given its variables."""
+"""The atoms that a guessed lemma may have, given its variables.
+
+``Atoms.over`` collects the terms of a lemma: its variables, and the entries of the model's maps at them. Atoms test one
+term, compare two of the same family of types, look them up in sets and messages, or say that a majority supports a
+node. Comparisons that the rules make with constants or arithmetic are reused, with these terms as operands. ``Reach``
+says which of these kinds a lemma gets.
+
+All of this is heuristic. A missing atom can cost a proof, but cannot make one wrong.
+"""
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum

@@ -1,4 +1,12 @@
-"""Evaluates atoms in many states at once, for each value of the variables that satisfies the premises of a scope."""
+"""Evaluates atoms in many states at once, for each value of the variables that satisfies the premises of a scope.
+
+A *row* is a sampled state with a value for each variable of the scope. Rows are built as in a relational database: each
+premise joins them with the matching entries of their state, and each free variable multiplies them by its range. An
+atom is then one NumPy column. ``States.truths`` returns the matrix in which ``clauses.py`` looks for clauses.
+
+Entries are looked up by hash, and large joins are sampled. Neither is exact, which is harmless because every guessed
+lemma is proved afterwards.
+"""
 
 from collections.abc import Callable, Sequence
 from functools import lru_cache, reduce

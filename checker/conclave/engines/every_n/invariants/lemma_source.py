@@ -1,4 +1,11 @@
-"""Writes guessed lemmas as the Python methods that an author would state."""
+"""Writes guessed lemmas as the Python methods that an author would state.
+
+A clause becomes ``all(conclusions for ... if premises)``, with its sentence as the docstring. ``LemmaSource`` inherits
+the traversal of terms from ``Wording``, and overrides the places in which that uses English.
+
+Python cannot loop over an unbounded number. Such a variable is bound by a premise instead: by an equation, or by a loop
+over the set or link that contains it. A lemma for which that fails raises ``NotPython``.
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,4 +1,12 @@
-"""Lemmas, and candidates for them: the shortest clauses that hold in all sampled states and exclude a CTI."""
+"""Lemmas, and candidates for them: the shortest clauses that hold in all sampled states and exclude a CTI.
+
+A CTI is a counterexample to induction: a state from which a step violates a lemma. ``Lemma`` is what all proofs for
+every n are made of, whether it is a property, stated by the model, or guessed.
+
+``CandidateLemmas`` packs the truth values of up to 64 predicates into a *row*, one for each state and assignment of the
+variables. It takes a row of the CTI that no sample has, and searches for minimal sets of predicates in which that row
+differs from every sampled one (hitting sets). Each such set is a clause.
+"""
 
 from collections.abc import Callable, Iterator, Sequence, Set
 from dataclasses import dataclass

@@ -1,5 +1,9 @@
 """Reachable states of small instances, from which lemmas are inferred.
 
+``sample_instances`` compiles the model for a few values of n, with small fault budgets, and steps many states at once
+with NumPy. It takes the first states breadth first, and reaches deeper ones by random walks. If lemmas may mention
+history variables, it samples whole runs instead. All randomness is seeded, so the samples are repeatable.
+
 Inferred lemmas are proved afterwards, so soundness does not depend on the sample.
 """
 

@@ -1,4 +1,11 @@
-"""Quantifier-free queries about an instance with few nodes, which yield CTIs and unsat cores."""
+"""Quantifier-free queries about an instance with few nodes, which yield counterexamples to induction and unsat cores.
+
+With quantifiers over an unknown n, Z3 seldom finds a solution and may diverge. ``SmallInstance`` fixes n and the range
+of unbounded numbers, and expands each quantifier into its cases. All queries share one incremental solver, in which
+each lemma, guard and violation is asserted once under an activation literal.
+
+The answers only guide a proof, or explain why it fails. What holds in a small instance is proved again for every n.
+"""
 
 from __future__ import annotations
 

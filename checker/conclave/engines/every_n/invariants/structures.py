@@ -1,4 +1,13 @@
-"""Evaluates formulas in finite structures, many states at once: sampled states, and counterexamples to induction."""
+"""Evaluates formulas in finite structures, many states at once: sampled states, and counterexamples to induction.
+
+A term evaluates to a NumPy array with one axis for the states and one for each variable of the formula, so broadcasting
+covers all assignments. The only quantifier that a formula may contain is a majority. ``FiniteStructure`` does the
+evaluation, and its subclasses supply the values: ``SampledStates`` from tables, ``CounterexampleToInduction`` from a
+solution of Z3.
+
+``numbers_of`` defines how a value of the model is flattened to the integers that the formulas speak of. Validation and
+diagnosis use the same encoding.
+"""
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence

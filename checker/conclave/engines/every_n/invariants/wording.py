@@ -1,4 +1,10 @@
-"""Writes a guessed lemma as a sentence. ``lemma_source`` derives the Python for it."""
+"""Writes a guessed lemma as a sentence.
+
+A clause reads as "If ..., then ...", with its negative literals as the premises. ``Wording`` walks the Z3 term of each
+literal and undoes the translation: the keys of a function become a node's variable, a message in transit or a past
+value again, and flattened fields become a record. Start with ``sentence`` and ``literal``. The small methods for single
+phrases exist so that ``lemma_source.py`` can override them to write Python.
+"""
 
 from collections.abc import Mapping, Sequence
 from enum import Enum

@@ -1,4 +1,12 @@
-"""Proves for every number of nodes that the runs of a model end, and in which states."""
+"""Proves for every number of nodes that the runs of a model end, and in which states.
+
+``conditions.py`` has the argument, and states it as verification conditions. ``TerminationProver`` has Z3 refute each
+of them with the help of lemmas, and then proves that the lemmas which it has used are inductive. ``prove`` takes the
+measures and lemmas that the model states. ``guess`` adds others from ``guessing/``, and checks them in the same way.
+
+The result is a ``TerminationProof``, which the caller must ``validate`` against the model. A failure raises
+``NotProved``, whose message names the condition that is left open.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,4 +1,12 @@
-"""Translates calls of the model's functions, of methods of state variables, of timers, and of builtins."""
+"""Translates calls of the model's functions, of methods of state variables, of timers, and of builtins.
+
+Start with ``apply_callee``. A function of the model is inlined. A method of a network, set, map or queue is looked up
+in a table, and becomes a symbolic read or write. A few functions of the language, such as those that go through all
+timers, have a translation of their own (``_INTRINSICS``), and builtins have ``BUILTINS``. Any other call raises
+``Untranslatable``.
+
+``ever`` and ``counted`` are for lemmas. They return the contents of ghost variables (``history.py``, ``tallies.py``).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Translates the declarations and initial values of a model's state variables."""
+"""Translates the declarations and initial values of a model's state variables.
+
+``vocabulary_of`` turns each variable into function symbols (``Leaf``). The keys of nested maps become arguments, a
+record has a function for each scalar part, a set is a predicate on its elements, and a network is a function of source,
+target and message. External processes are numbered after the nodes.
+
+An initial value that cannot be stated for every n is ``UNKNOWN_START``. The variable may then start with any value,
+which adds runs and so is sound.
+"""
 
 from collections.abc import Sequence
 from contextlib import suppress

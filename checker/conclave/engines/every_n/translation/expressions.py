@@ -1,4 +1,12 @@
-"""Translates expressions other than calls and reductions."""
+"""Translates expressions other than calls and reductions.
+
+There is a function for each kind of expression in the core language, which ``translator.py`` calls through its table
+``NODES``. The result is a Python value if that is known, and otherwise a Z3 term or one of ``symbolic_values.py``. A
+state variable evaluates to a ``Place``, which is not read until its value is needed.
+
+This module keeps Python's order of evaluation: an operand of ``and``, ``or`` or a conditional is translated under the
+condition that Python reaches it. What operators do with values is in ``operators.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Translates declared types and the arguments of declarations, with n symbolic."""
+"""Translates declared types and the arguments of declarations, with n symbolic.
+
+A *kind* is a type as the formulas see it: a Z3 sort with bounds that may mention n, or a record of such kinds.
+``kind_of`` makes one from a declaration. An unbounded counter or an ``int`` gets a constant without a value as its
+limit, so a proof holds for every limit.
+
+A bound such as ``n // 2 + 1`` is computed by running its expression on a ``_SymbolicInt``. That class has only the
+operators that mean the same in Python and in SMT, so any other expression counts as unknown and is never mistranslated.
+"""
 
 from __future__ import annotations
 

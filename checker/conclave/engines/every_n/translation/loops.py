@@ -1,4 +1,13 @@
-"""Translates ``for`` loops: by unrolling or, for an unknown size, as parallel writes up to the iteration that exits."""
+"""Translates ``for`` loops: by unrolling or, for an unknown size, as parallel writes up to the iteration that exits.
+
+A loop over the nodes cannot be unrolled, so ``_parallel_loop`` executes its body once, for an arbitrary element. Each
+write of the body then stands for that write in all iterations. This is right only if no iteration changes what another
+reads or writes, which ``_merge_writes`` proves. It also accepts iterations that all write to one place, if they write
+the same value or have a known order. Any other loop is refused.
+
+A local that is carried from one iteration to the next is *havocked*: it gets an arbitrary value, which
+over-approximates the loop. With ``break`` or ``return``, the last iteration is a havoc value that the guard determines.
+"""
 
 from __future__ import annotations
 

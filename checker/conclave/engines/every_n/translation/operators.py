@@ -1,4 +1,13 @@
-"""Python's operators on symbolic values. Each raises ``Untranslatable`` for operands that it does not support."""
+"""Python's operators on symbolic values. Each raises ``Untranslatable`` for operands that it does not support.
+
+The operands are evaluated already: Python constants, Z3 terms, records, tuples or symbolic collections. Each operator
+distinguishes these cases, and reduces compound values to formulas about their scalar parts. ``choose`` merges the
+values of two paths in the same way.
+
+Arithmetic is limited to what solvers handle well: one factor of a product must be a constant or n, and a divisor must
+be a positive constant or, after ``%``, n. Where Python would raise, as when it adds None, the result is arbitrary,
+because proofs cover only runs without model errors.
+"""
 
 import inspect
 from collections.abc import Callable, Sequence

@@ -1,4 +1,12 @@
-"""Translates reductions (any, all, sum, len) and set and list comprehensions. See ``least.py`` for the others."""
+"""Translates reductions (any, all, sum, len) and set and list comprehensions. See ``least.py`` for the others.
+
+Over a collection of unknown size, ``any`` and ``all`` become quantifiers. A sum has no first-order formula, so it is
+exact only over a few known values, or if it counts the copies of a message. Otherwise it is a havoc value, with a
+witness that gives validation its real value, and ``cardinality.py`` says what a proof knows of a count.
+
+A comprehension is not built. A filter becomes the membership test of a ``SymbolicCollection``, and other comprehensions
+become such a test or an ``Image`` of their source. Start with the table ``REDUCTIONS`` at the end.
+"""
 
 from __future__ import annotations
 

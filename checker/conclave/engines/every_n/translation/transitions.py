@@ -1,4 +1,13 @@
-"""The rules of a model as first-order transitions, each with a guard and symbolic writes."""
+"""The rules of a model as first-order transitions, each with a guard and symbolic writes.
+
+Start with ``translate_rules``. It executes each rule symbolically, on an arbitrary state and with arbitrary arguments,
+and returns ``TranslatedRules``: the steps, the initialization as one more step, and the axioms. There is no second copy
+of the state. ``GuardedTransition.after`` substitutes a step's writes into a formula instead.
+
+The transitions over-approximate the model: any message in transit may arrive next, and a value that the formulas cannot
+express is arbitrary. That is sound for showing that all steps preserve a formula. Showing that a step is *enabled*
+needs the opposite, for which there is ``narrow_guard``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Symbolic reads and writes of state variables: maps, records, sets, network links and queues."""
+"""Symbolic reads and writes of state variables: maps, records, sets, network links and queues.
+
+A ``Place`` names a variable or a part of it. Indices and fields narrow a place, ``load`` reads it, and ``put`` writes
+it. Nothing is overwritten: a write is added to a list with its path condition, and a read is a case distinction over
+the earlier writes (``writes.py``). A write to a whole set is one write with loop variables.
+
+The contents of a set or link remember the writes up to the time of the read, and so behave like a copy. A map does not,
+so a local name for a map is refused once the map has changed.
+"""
 
 from dataclasses import replace
 from typing import Any

@@ -1,4 +1,12 @@
-"""The abstraction function: it interprets the functions of the formulas in a state of a compiled instance."""
+"""The abstraction function: it interprets the functions of the formulas in a state of a compiled instance.
+
+The compiler and the formulas represent a state differently: one has cells of packed bits, the other functions from keys
+to scalars. ``ValueEncoder`` converts a single value, and ``AbstractedState.read`` gives the value of a function at some
+keys, as an expression over the cells. A link thus loses its order, and keeps only its messages and their counts.
+
+Outside the domain of a variable, a function has an arbitrary value. A formula that relies on such a value therefore
+fails validation.
+"""
 
 from collections.abc import Sequence
 from functools import cached_property, reduce

@@ -1,4 +1,12 @@
-"""A model compiled for one number of nodes, with Z3 queries over all of its well-typed states."""
+"""A model compiled for one number of nodes, with Z3 queries over all of its well-typed states.
+
+This is the side of the comparison that the ordinary compiler produces. It is compiled as if the variables that the
+formulas may change could start with any value, so that none of them is folded into a constant.
+
+``refinement.py`` builds conditions as expressions over the ``cells`` and over fresh unknowns, such as an arbitrary key.
+``find_state`` translates a condition to bit-vectors and asks Z3 for a solution. Its budget counts Z3's resource units
+rather than seconds, and a query that exceeds it raises ``Inconclusive``.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,4 +1,13 @@
-"""Grounding: expands a formula over every n to a quantifier-free expression over a compiled instance's cells."""
+"""Grounding: expands a formula over every n to a quantifier-free expression over a compiled instance's cells.
+
+``Grounding.ground`` evaluates a node of ``formula_graph.py`` symbolically. Functions are read from an
+``AbstractedState``, quantifiers become conjunctions or disjunctions, majorities are counted, and a havoc value takes
+the value of its witness. An integer variable also takes None and the two values next to its range, which exposes a
+missing type guard.
+
+A quantifier over messages has too many cases to list, so ``_support`` first finds the assignments that can matter, such
+as the messages that a link may hold. A formula that is still too large raises ``Inconclusive``.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import reduce

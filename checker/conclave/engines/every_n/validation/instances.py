@@ -1,4 +1,12 @@
-"""Concrete instances: states as tables, on which the compiled formulas are evaluated."""
+"""Concrete instances: states as tables, on which the compiled formulas are evaluated.
+
+``ConcreteInstance`` converts a state of the interpreter to a table for each function of the formulas, and updates the
+history variables along a run. ``sampled.py`` passes these tables to the Python functions that ``formula_code.py`` has
+made from the formulas.
+
+Havoc values are found by backtracking, without a solver. A formula asks an oracle for each, and if that value is not
+chosen yet, ``is_satisfiable`` tries every candidate and evaluates the formula again.
+"""
 
 from __future__ import annotations
 

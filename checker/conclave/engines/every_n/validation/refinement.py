@@ -1,4 +1,13 @@
-"""Checks with Z3 that one compiled instance refines the formulas, in all well-typed states, reachable or not."""
+"""Checks with Z3 that one compiled instance refines the formulas, in all well-typed states, reachable or not.
+
+A proof carries over to the model if the formulas allow all that the model does. So each initial state must be initial
+in the formulas, and each step without a model error must satisfy the guard of its transition and have the same effect.
+The formula of a predicate must imply its value in the model. For termination, the formulas must not count on a step
+where the model may end a run.
+
+Each check lists the ways in which the two sides could differ (``_Difference``), and asks Z3 for a state that shows one.
+Start with ``check_rule``.
+"""
 
 from __future__ import annotations
 

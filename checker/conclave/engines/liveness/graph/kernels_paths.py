@@ -1,4 +1,11 @@
-"""Kernels for shortest paths and CTL fixpoints on a graph in compressed sparse rows."""
+"""Kernels for shortest paths and CTL fixpoints on a graph in compressed sparse rows.
+
+The edges of vertex v are those from ``offsets[v]`` to ``offsets[v + 1]``, and ``targets`` has their ends. A kernel
+allocates nothing, so the caller passes all outputs and queues as arrays.
+
+``shortest_paths.py`` wraps the breadth-first search. ``liveness/ctl.py`` computes EX, EU and EG with the backward
+searches. ``liveness/ltl/fair_loops.py`` copies an SCC, and walks through it to build a fair loop.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Kernels that find the SCCs of a graph in compressed sparse rows, and classify them by fairness."""
+"""Kernels that find the SCCs of a graph in compressed sparse rows, and classify them by fairness.
+
+A ``region`` array restricts ``tarjan`` to a subgraph, so that nothing is copied. ``classify_components`` then visits
+each SCC once, and notes which acceptance sets it meets, and which fairness groups it enables and takes. An SCC that
+only starves a strongly fair group may still contain a fair loop, so its other vertices form a region of the next round.
+
+``liveness/ltl/emptiness.py`` has the argument, and alternates the two kernels until no region is left.
+"""
 
 from __future__ import annotations
 

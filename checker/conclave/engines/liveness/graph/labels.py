@@ -1,4 +1,12 @@
-"""Maps the transition labels of a state graph to rules, fairness groups and step names."""
+"""Maps the transition labels of a state graph to rules, fairness groups and step names.
+
+The search stores only a number on each edge. ``Labels`` decodes each such number once, and answers questions about
+steps with arrays that are indexed by label, so that the graph algorithms need not know the model.
+
+A delivery from a FIFO link has one label for all messages. That suffices for weak fairness only if the head of the link
+waits for its handler. ``queues_with_unstable_head`` finds the links on which it may not, and their labels are split by
+message.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence

@@ -6,8 +6,8 @@ scan of all earlier levels. The remainder is the next level (Korf, "Delayed dupl
 "Using magnetic disk instead of main memory in the Murphi verifier", 1998). Small levels are merged periodically to
 bound the number of files. A shortest path is reconstructed backward, by expanding the previous level again.
 
-Sleep sets work as in memory (see ``sleep_sets.py``). Each table row carries a mask of the edges to skip, and the masks
-of the frontier are stored in a file beside it.
+Sleep sets work as in memory (see ``memory/sleep_sets.py``). Each table row carries a mask of the edges to skip, and the
+masks of the frontier are stored in a file beside it.
 """
 
 import time

@@ -4,7 +4,7 @@ In files and in the table, a state is *scrambled*: its first word is replaced by
 that first words are uniformly distributed. Rows are ordered lexicographically, as unsigned words. A row of the table or
 of a spilled file has one extra word, its *tag*. The low half of the tag is 1 + the rule that first reached the state,
 or 0 in an empty row. The high half is the sleep set, the union over all steps that reached the state: see
-``sleep_sets.py``.
+``memory/sleep_sets.py``.
 """
 
 from __future__ import annotations

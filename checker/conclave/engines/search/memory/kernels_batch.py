@@ -1,4 +1,12 @@
-"""Works on a batch of states from one shard: generates and compresses successors, or converts to another tree."""
+"""Works on a batch of states from one shard: generates and compresses successors, or converts to another tree.
+
+Stored states are roots, so ``make_batch`` decompresses several into a thread's ``Scratch``, and calls the model's step
+function on each. ``compress_batch`` turns the successors into roots again. Each starts with the row IDs of its parent,
+and only the leaves that differ are looked up. These lookups are queued for the whole batch, so that their cache misses
+overlap. ``kernels_phases.py`` then passes each root to the shard that owns it.
+
+``repack`` and ``recompress`` rewrite stored roots when the layout of the root or the shape of the tree changes.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Exhaustive breadth-first search in memory: the Python driver of the native kernels."""
+"""Exhaustive breadth-first search in memory: the Python driver of the native kernels.
+
+``MemorySearch`` owns the memory: the shards, the compression tree, and the ``Control`` struct that the kernels share.
+Start with ``advance``. It runs the kernels (``kernels_rounds.py``) until they pause or need room, and in between does
+what they cannot: it grows tables, reshapes the tree (``growth.py``), and switches on threads and sleep sets once they
+pay off. Long maintenance is a generator, so that it can stop at the end of a time slice.
+
+No parent is stored with a state. ``path`` finds it by expanding again the few states that may have reached it.
+"""
 
 from __future__ import annotations
 

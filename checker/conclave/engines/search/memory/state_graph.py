@@ -1,4 +1,12 @@
-"""Builds the state graph of a finished search, for temporal properties and probabilities."""
+"""Builds the state graph of a finished search, for temporal properties and probabilities.
+
+A search stores states, but in general no edges. ``build_graph`` expands all states again and looks up their successors,
+unless the search has logged its transitions. ``evaluate`` and ``weigh`` are similar passes, which compute a value for
+each state or transition.
+
+Each pass divides the states into ranges within one level and shard, and runs a kernel of ``kernels_query.py`` on them
+in several threads. The results are joined in the order of the state numbers, so they do not depend on the threads.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Allocates and grows the dictionaries of a compression tree. See ``kernels_tree.py`` for the method."""
+"""Allocates and grows the dictionaries of a compression tree. See ``kernels_tree.py`` for the method.
+
+Kernels cannot allocate, so ``CompressionTree`` keeps the arrays, and gives each node a ``limit`` on its rows. The
+kernels return to Python before they could exceed it. ``grow`` then enlarges hash tables, widens the rows of pairs whose
+IDs need more bits, and sets new limits. Rows lie in address space that is reserved at the start, and keep their IDs, so
+growth leaves all stored roots valid.
+
+If the root itself lacks bits, ``plan_root`` finds a new layout, to which ``growth.py`` converts the stored roots.
+"""
 
 import hashlib
 from dataclasses import replace

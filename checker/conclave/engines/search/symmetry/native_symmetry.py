@@ -1,4 +1,12 @@
-"""Compiles a symmetry group to native code that permutes and canonicalizes states."""
+"""Compiles a symmetry group to native code that permutes and canonicalizes states.
+
+The algorithm is in ``kernels_symmetry.py``, and is the same for all models. ``NativeSymmetry`` generates what depends
+on the model, as LLVM IR: a function that renames a packed state for each generator of the group, and one that computes
+a sort key for each node. It also wraps the model's step function in one whose successors are representatives, which an
+ordinary search can run.
+
+A key must stay the same when its node is renamed. It may leave out any part of the state, which only causes more ties.
+"""
 
 import ctypes
 from collections.abc import Sequence
