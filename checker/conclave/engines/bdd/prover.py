@@ -69,7 +69,7 @@ class NotProved(Exception):
 
 
 class Abstraction(IntEnum):
-    """What an attempt knows of the links. Each has all states of the earlier ones, and so proves no more."""
+    """What an attempt knows of the links. Each reaches at least the states of the one before, and proves no more."""
 
     EXACT = auto()
     SETS = auto()

@@ -154,7 +154,7 @@ class OpenLinkTerms(Terms):
         return UNBOUNDED if self.is_open(queue) else super().max_length(queue)
 
     def ignores_bound(self, condition: Expr) -> bool:
-        """A set does not know whether it holds two messages. So its runs pass such a bound anyway."""
+        """Return whether a bound on open links is left out. A set counts no messages, and would pass it anyway."""
         parts = condition.args if condition.op is Op.AND else (condition,)
         return self._lifts_bounds and all(map(_limits_open_length, parts))
 

@@ -35,7 +35,7 @@ class ViewSearch(ReachabilitySearch):
         return self._conjuncts
 
     def is_compact(self) -> bool:
-        """Views stand for far more states than they are, so the size of the diagram alone counts."""
+        """Judge the diagram by its size, and not by its states, since each view stands for many."""
         return self.size < COMPACT_NODES and self.work > FAILS_EARLY_WORK
 
     def search(self) -> Iterator[None]:

@@ -17,7 +17,7 @@ from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import SHARED, Reduction, TransitionSystem
 
 COSTLY_NODES = 400_000
-"""If one part of a proof adds this many BDD nodes, the rest is likely to take as long as a million states."""
+"""If one part of a proof adds this many BDD nodes, the rest may take as long as a search of a million states."""
 _ACTOR_FACTOR = 16
 """The proof for actors is repeated whenever their tables grow, and is several times as large each time."""
 

@@ -105,7 +105,8 @@ def _is_unchanged(checkpoint: Checkpoint, stored: Identity, current: Identity, s
     """Return whether the model's source is unchanged, by its digest or else by modification times."""
     if "source" in stored:
         return bool(source.digest) and all(stored[key] == current[key] for key in ("source", "layout"))
-    release = "8c74324" if "fault cut_link, none fairness" in stored["rules"] else "2360ba6"  # of elections
+    # Format 2 records no release. The rules of an election tell the two that wrote it apart.
+    release = "8c74324" if "fault cut_link, none fairness" in stored["rules"] else "2360ba6"
     return release not in source.corrected_after and source.edited_at <= (checkpoint.started_at or 0.0)
 
 
@@ -113,7 +114,7 @@ def _renumber(progress: dict[str, Any], stored: Identity, current: Identity) -> 
     """Translate saved progress to the current rule and property numbers; None if it used a rule that is missing."""
     counts = dict(progress["counts"])
     rules = stored["rules"]
-    if "source" not in stored:  # "fault crash, none fairness", and no names for the horizon
+    if "source" not in stored:  # format 2 names a rule as "fault crash, none fairness", and omits the horizon
         rules = [rule.partition(" ")[2].rpartition(",")[0] for rule in rules]
         extra = len(counts["taken"]) - 1 - len(rules)
         if extra == len(HORIZONS):

@@ -141,7 +141,7 @@ class StateTable:
             self.observed.witnesses.add((step.rule, tuple(argument.value for argument in arguments)))
 
     def _note_revivals(self) -> None:
-        """A step after which a node's counters count again depends on them."""
+        """Record the rules that make dead counters live again, since such a step depends on their values."""
         for dead, steps in zip(self._dead, self.steps, strict=True):
             for _, step, effect in steps if dead else ():
                 target = len(self._dead) if effect.successor is None else self.numbers[effect.successor]

@@ -136,7 +136,7 @@ class _NumberLayout(StateLayout):
 
 
 class TabledSystem(NativeSystem):
-    """Its ``system`` has an instance for each label that occurs, without a guard or updates."""
+    """A table as machine code. Its ``system`` has an instance for each label that occurs, without guard or updates."""
 
     def __init__(
         self,

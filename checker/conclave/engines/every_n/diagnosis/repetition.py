@@ -12,7 +12,7 @@ _RETRY = re.compile(r"time_?out|timed_?out|times_?out|timer|expire|retry|resend|
 
 
 def explain_repetition(model: Model, names: Sequence[str]) -> str:
-    """``names``: the steps that no guessed measure accounts for. Deliveries are blamed only if nothing else is."""
+    """Explain that no guessed measure ranks the steps ``names``. Deliveries are blamed only if nothing else is."""
     rules = [rule for rule in model.rules if rule.name in names]
     timeouts = [rule for rule in rules if _is_timeout(model, rule)]
     blamed = timeouts or [rule for rule in rules if rule.network is None] or rules
@@ -28,7 +28,7 @@ def explain_repetition(model: Model, names: Sequence[str]) -> str:
 
 
 def _is_timeout(model: Model, rule: Rule) -> bool:
-    """A plain rule is taken for a timeout by its name. Timers that never stop are set again and again."""
+    """Return whether a rule is a tick, is marked as a timeout, or has a name that suggests one."""
     if rule.timing is Timing.TICK:
         return True
     is_marked = getattr(mark_value(type(model), rule.name), "is_timeout", False)

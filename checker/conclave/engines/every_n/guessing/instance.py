@@ -23,7 +23,7 @@ from conclave.engines.every_n.validation.instances import Key, Table
 
 NARROW = range(3)
 WIDE = range(-1, 4)
-"""Windows: the values that unbounded numbers have. Tallies are exempt."""
+"""Two *windows*: ranges to which an instance confines its unbounded numbers, except for tallies."""
 
 RLIMIT = 10_000_000
 """Z3's resource limit for finding a counterexample."""

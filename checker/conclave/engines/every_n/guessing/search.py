@@ -34,7 +34,7 @@ MAX_FAILURES = 20
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
 
 FIRST_FAILURES = 5
-"""After this many, the search among the basic candidates waits for the one among all."""
+"""After this many lemmas without a proof, the search among the basic candidates waits for the one among all."""
 
 UNTESTED = 20
 """After this many counterexamples to induction, a guess is tested before further ones are made for its sake."""

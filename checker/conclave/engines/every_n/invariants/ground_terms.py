@@ -33,7 +33,7 @@ def _is_given(constant: Term, sizes: set[str]) -> bool:
 
 
 def _applications(formula: Term) -> list[Term]:
-    """The query has a context of its own, so its terms must not get into the caches of ``term_views``."""
+    """Return the applications in a query. It has its own Z3 context, so the caches of ``term_views`` are avoided."""
     seen: dict[int, Term] = {}
     stack = [formula]
     while stack:

@@ -51,7 +51,7 @@ def measure_lines(measures: Sequence[Measure]) -> Iterator[str]:
 
 
 def read_measures(text: str, rules: TranslatedRules) -> list[Measure]:
-    """Raises ``NotSmtLib`` or ``Z3Exception``."""
+    """Parse the guessed measures of a certificate. Raises ``NotSmtLib`` or ``Z3Exception``."""
     lines = [line.removeprefix(_PREFIX) for line in text.split("\n") if line.startswith(_PREFIX)]
     return [_measure(_fields(line), number, rules) for number, line in enumerate(lines, 1)]
 

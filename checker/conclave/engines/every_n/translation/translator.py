@@ -123,7 +123,7 @@ class RuleTranslator(TranslatorState):
 
             after = self._names_after(statement, names, mistake)
             frame.iterations = [*iterations, Iteration()]
-            # The last name is no attribute: that round only restores the state.
+            # No statement has a block called "", so the last iteration only restores the state.
             for part in ("then", "body", "otherwise", ""):
                 vars(self).update(before)
                 frame.names = dict(after)

@@ -177,7 +177,7 @@ class ProofSystem:
 
     @cached_property
     def grave_error(self) -> Term:
-        """The same, apart from a full link or queue. The value of an open size must not decide anything."""
+        """Like ``error``, apart from a full link or queue. The value of an open size must not decide anything."""
         if self.has_open_capacity:
             return self.error
 

@@ -20,7 +20,7 @@ from conclave.language.data.sizes import describe_sizes
 from conclave.semantics.results.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind
 
 _MAX_VALUE_LENGTH = 120
-"""A message leaves out the rest of a longer value."""
+"""Longer values are cut to this many characters in a message for the user."""
 
 
 class OpenErrors(Enum):

@@ -14,7 +14,7 @@ _ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
 
 
 class Extremes:
-    """Z3 knows none of them by itself, and is slowed down by each."""
+    """Offers such lemmas a few at a time: Z3 cannot derive them, but each one slows it down."""
 
     def __init__(self, predicates: Predicates) -> None:
         self._predicates = predicates

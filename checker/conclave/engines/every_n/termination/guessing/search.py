@@ -68,7 +68,7 @@ class BadEnd(Exception):
 
 
 class _Obligation(NamedTuple):
-    """That ``step`` preserves ``lemma``. A condition is a step whose guard has its formulas, and that is impossible."""
+    """The claim that ``step`` preserves ``lemma``. A ``condition`` becomes a step that must never be enabled."""
 
     step: GuardedTransition
     lemma: Lemma
