@@ -1,4 +1,10 @@
-"""Verifies a certificate file against the model that it names."""
+"""Verifies a certificate file against the model that it names.
+
+The first line of the file tells the kind of proof, and its header names the model, the parameters and the property.
+The model is loaded and translated afresh, and the checker for that kind holds the proof against it. A valid proof may
+still leave out runs, such as those that overflow an open size. It is accepted only if another engine rules these out
+or checks them, and the answer names every limit that remains.
+"""
 
 import re
 from dataclasses import replace

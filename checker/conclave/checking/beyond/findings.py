@@ -1,4 +1,10 @@
-"""Turns a run beyond the horizon into a verdict, once the interpreter has confirmed it."""
+"""Turns a run beyond the horizon into a verdict, once the interpreter has confirmed it.
+
+A run of the lifted model need not be a run of the algorithm, since a model may rely on its bounds. So the run is
+replayed again with larger parameters in the bounds, and is dropped if it ends or is fair only because a rule has run
+out of choices. The new verdict names the bound that the run passes. A loop that repeats without a proof makes it
+*unknown*.
+"""
 
 from contextlib import suppress
 from dataclasses import replace

@@ -1,4 +1,10 @@
-"""Replays a saved run: with sizes that suffice, within the bounds of the model, and if need be beyond them."""
+"""Replays a saved run: with sizes that suffice, within the bounds of the model, and if need be beyond them.
+
+``replay_saved`` follows the steps, enlarges an open size and starts again after each overflow, and judges the run
+that results. If a bound cuts it off, it is followed in the lifted model, where a loop needs the same proof as one
+that a search has found (``beyond/``). There are three answers: a counterexample, the reason why there is none, or
+that only a search can tell.
+"""
 
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,4 +1,10 @@
-"""Finds the counterexample with the fewest faults: by deleting steps, and by searches with lower budgets."""
+"""Finds the counterexample with the fewest faults: by deleting steps, and by searches with lower budgets.
+
+Deleting steps is cheap, but stays close to the given run. So ``shrink`` also searches variants of the model that
+allow fewer faults, and starts again from any counterexample that it finds there and can replay in the original. A run
+that is known to be a shortest one stays, since suites record its length; the ``Diagnosis`` then says which of its
+faults a longer run does without.
+"""
 
 from collections import Counter
 from contextlib import suppress

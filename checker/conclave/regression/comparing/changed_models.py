@@ -1,4 +1,10 @@
-"""Finds the models whose behavior may have changed since a Git revision, and pairs each with its old version."""
+"""Finds the models whose behavior may have changed since a Git revision, and pairs each with its old version.
+
+Git lists the changed files, and ``model_files.py`` finds the files that may define a model, without running them.
+Each of their models is paired with the class of the same name in the old tree, or with the one removed model from
+which it may have been moved or renamed. Whatever lacks a valid partner is reported as ``NotCompared``, with the
+reason.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress

@@ -1,4 +1,10 @@
-"""Proves that the conditions of a miter are false: in all states, or in all that satisfy an inductive invariant."""
+"""Proves that the conditions of a miter are false: in all states, or in all that satisfy an inductive invariant.
+
+``refute`` asks Z3 whether each condition is satisfiable. One that is may hold only in unreachable states, so
+``strengthen`` looks for invariants. It takes the model's lemmas, guesses short clauses that hold on random runs, and
+keeps the largest inductive subset, as the Houdini algorithm does. A query that the solver gives up leaves its
+condition open.
+"""
 
 import re
 from collections import defaultdict

@@ -1,4 +1,9 @@
-"""What is known of one row of the table of faults, and when that is enough. It runs nothing itself."""
+"""What is known of one row of the table of faults, and when that is enough. It runs nothing itself.
+
+A ``Trial`` takes the reports of the row's jobs, and keeps the one with the most violations. It also sets the time at
+which the row is final: at once if a job has ended with an answer, and a few turns after a counterexample, in which
+other properties may fail too. ``schedule.py`` reads this, and gives the turns.
+"""
 
 from __future__ import annotations
 

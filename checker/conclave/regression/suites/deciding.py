@@ -1,4 +1,9 @@
-"""Gets the verdicts of a configuration: from its saved runs, then from the engines that it names."""
+"""Gets the verdicts of a configuration: from its saved runs, then from the engines that it names.
+
+The cheapest evidence comes first, and each step is asked only about the properties that are still open. Saved runs
+are replayed before any search. With ``auto``, the engines that decided last time go next, then the whole portfolio,
+and random runs last. The explorer is the exception: it searches everything, since the suite records its sizes.
+"""
 
 from collections.abc import Sequence
 from contextlib import suppress

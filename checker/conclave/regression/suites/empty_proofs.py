@@ -1,4 +1,9 @@
-"""Tests that a proof is not empty. Provers leave out runs with a model error, and most do not notice vacuity."""
+"""Tests that a proof is not empty. Provers leave out runs with a model error, and most do not notice vacuity.
+
+A model that fails in its first step, or never elects a leader, would otherwise pass its suite. So each claim that is
+not the explorer's is tested by a short explicit search; for every n, of the smallest instances. If that does not
+finish, random runs look for a model error and for a leader. The findings are added to the verdicts.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,4 +1,10 @@
-"""Call dispatch: inlines the model's functions, and routes other callees to their implementations."""
+"""Call dispatch: inlines the model's functions, and routes other callees to their implementations.
+
+``apply`` decides by the kind of the callee. The user's functions and closures are inlined, a class makes a record, a
+method of a network or a collection goes to the module for it, and a function on numbers or strings is tabulated. The
+primitives for timers and live tables are implemented here. Any other function must be in the front end's library, or
+the call is refused.
+"""
 
 from collections.abc import Sequence
 from types import FunctionType

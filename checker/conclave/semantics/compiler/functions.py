@@ -1,4 +1,9 @@
-"""Built-in functions of Python and of the language, except reductions. See ``frontend/library.py``."""
+"""Built-in functions of Python and of the language, such as ``len``, ``isinstance`` and ``when``.
+
+``BUILTINS`` implements each name of a ``Builtin`` node that ``frontend/library.py`` emits, for arguments that are
+already evaluated. ``when`` adds a guard to the step, and ``within`` a bound. The functions that return iterators are
+in ``iterators.py``, and the reductions in ``reductions.py``.
+"""
 
 from __future__ import annotations
 

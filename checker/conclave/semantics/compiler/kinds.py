@@ -1,4 +1,9 @@
-"""Tests for the kind of a symbolic value, and its description in messages. They read no state."""
+"""Tests for the kind of a symbolic value, and its description in messages.
+
+One Python type can have several representations: a set is a typed ``Value`` or an ``Aggregate``, and a sequence may
+be a queue. These predicates hide that. They read no state and do not look into a ``Box``, so pass them the result of
+``Evaluator.peek`` or ``Evaluator.rvalue``.
+"""
 
 from collections.abc import Sequence
 from enum import Enum

@@ -1,4 +1,9 @@
-"""Limits the unrolling of loops: the total iterations of nested ones, and the point at which a ``while`` has ended."""
+"""Limits the unrolling of loops: the total iterations of nested ones, and the point at which a ``while`` has ended.
+
+``NestedLoops`` multiplies the lengths of the open loops, and refuses a step that would take too long to unroll.
+``RunningStates`` enumerates the few cells that the condition of a ``while`` reads, to show that no state enters
+another iteration. If in doubt, it lets the unrolling go on, so it never cuts off an iteration that can happen.
+"""
 
 import math
 from collections.abc import Iterator, Sequence

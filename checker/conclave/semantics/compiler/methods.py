@@ -1,4 +1,9 @@
-"""Method lookup and method calls on symbolic values."""
+"""Lookup and calls of the built-in methods of symbolic values.
+
+Each kind of collection has a table from method names to implementations, which ``methods_of`` selects. An
+implementation has the parameters of the Python method, so binding the arguments rejects a call that does not fit. The
+methods of strings and integers are computed by Python itself, for all possible arguments (``tabulation.py``).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Operations on queues and bags. Queues inherit their other list methods from ``lists.py``."""
+"""Operations on queues and bags, such as the links of a network.
+
+A queue is one expression of packed elements, so ``append`` and ``popleft`` are single operators. It inherits the
+other methods of lists from ``lists.py``, which takes it apart and builds it again. A bag is a sorted row of slots
+(``packing.py``). Exceeding the capacity of either is a model error.
+"""
 
 from collections.abc import Callable
 from typing import Any

@@ -1,4 +1,9 @@
-"""Reductions over iterables: ``any``, ``all``, ``sum``, ``min``, ``max``, ``next``, ``sorted``, comprehensions."""
+"""Reductions over iterables: ``any``, ``all``, ``sum``, ``min``, ``max``, ``next``, ``sorted``, comprehensions.
+
+Each visits the possible elements (``iteration.py``), and combines one into the result only under the condition that
+it is present. ``any``, ``all`` and ``next`` tell the iterable when they have their answer, so that later elements
+have no effects, as in Python. A result that depends on the order of a set is refused.
+"""
 
 from __future__ import annotations
 

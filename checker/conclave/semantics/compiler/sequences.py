@@ -1,4 +1,9 @@
-"""Indexing and slicing of symbolic tuples and lists, in which each item has a presence condition."""
+"""Indexing and slicing of symbolic tuples and lists, in which each item has a presence condition.
+
+Absent items leave gaps, so the index of an item is not its slot but its *rank*: an expression for the number of
+present items before it. Indexing chooses the item whose rank equals the index, and slicing tightens the presence
+conditions. Ranks need an order, so both are refused for a list that was made from a set.
+"""
 
 from collections.abc import Iterable, Sequence
 from itertools import accumulate

@@ -1,4 +1,9 @@
-"""Reading, assigning and deleting subscripts and slices."""
+"""Reading, assigning and deleting subscripts and slices.
+
+Each operation dispatches on what is indexed: ``dicts.py`` handles maps and dicts, ``queues.py`` queues, and
+``sequences.py`` and ``lists.py`` the other sequences. Indexing a map of the state yields a ``Place``, so that a chain
+such as ``self.peer[i].term`` reads or writes only the cells at its end.
+"""
 
 import operator
 from collections import Counter

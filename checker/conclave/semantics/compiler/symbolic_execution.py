@@ -1,4 +1,10 @@
-"""The concrete evaluator. It memoizes pure calls: most functions only read, and are called with the same values."""
+"""The concrete evaluator, which memoizes calls without side effects.
+
+``SymbolicExecution`` connects the abstract ``Evaluator`` to the modules that implement it. Most helper functions only
+read, and many rule instances call them with the same values. So a call is first tried in a read-only context, without
+a path condition. Its result is reused for as long as the cells that it read hold the same expressions, and its checks
+are repeated under each caller's path. A function that turns out to have effects is inlined from then on.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,4 +1,10 @@
-"""Adds the timing of ``@timeout`` to compiled steps. ``semantics/interpreter/timed_steps.py`` defines the terms."""
+"""Adds the timing of ``@timeout`` to compiled steps.
+
+``semantics/interpreter/timed_steps.py`` is the reference, and defines the terms. Whether a timeout may expire depends
+on all other steps, so rules are first compiled without timing. ``TimedSteps`` derives from their guards the condition
+that the model has *halted*. It then adds that to the guards of the timeouts, and the updates of the nodes that are
+*due* to every step.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -1,4 +1,9 @@
-"""Rejects truth tests that Python accepts but that ignore the conditions inside, as in ``if [x > 0 for x in xs]``."""
+"""Rejects truth tests that Python accepts but that ignore the conditions inside, as in ``if [x > 0 for x in xs]``.
+
+Such a test is true whenever the list is not empty, and an invariant that is written so holds vacuously.
+``check_result`` examines what a predicate returns, and ``check_condition`` what a branch tests. They also catch a
+method that is not called and a missing ``return``. A collection that may really be tested for emptiness passes.
+"""
 
 from types import FunctionType
 from typing import Any

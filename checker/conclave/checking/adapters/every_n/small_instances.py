@@ -1,4 +1,8 @@
-"""Explicit-state searches of the smallest instances: they test a proof for every n, and refute what has none."""
+"""Explicit-state searches of the smallest instances: they test a proof for every n, and refute what has none.
+
+The explorer checks the model with one to four nodes, under a small limit of states or time. A violation in any
+instance refutes the claim about every n, and the smallest such instance is shown. Finding none proves nothing.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,4 +1,9 @@
-"""Verdicts from termination proofs for every number of nodes: temporal properties and properties of final states."""
+"""Verdicts from termination proofs for every number of nodes: temporal properties and properties of final states.
+
+``decide_at_once`` gives the answers that need no search, so that they do not wait behind a long proof. ``decide``
+then uses the model's own measures and lemmas, or has them guessed if the model states none. A proof counts only after
+its formulas have been validated against the compiled model.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute."""
+"""The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute.
+
+``verdicts.py`` proves the reduction and searches with it. This module adds two fallbacks to the plain explorer. If
+the proof turns out to be costly, the explorer is tried first, for as long as the states seem few. And after the
+reduced search, the explorer gets the properties that are left open. ``--reduced-only`` turns both off.
+"""
 
 from __future__ import annotations
 

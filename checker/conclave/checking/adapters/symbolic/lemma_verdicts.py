@@ -1,4 +1,9 @@
-"""Verdicts from the model's lemmas and from the end of all runs; see ``engines/smt/lemmas/claims.py``."""
+"""Verdicts from the model's lemmas, and from proofs that all runs end.
+
+``engines/smt/lemmas/claims.py`` has the argument. ``LemmaCheck`` turns each property into a claim for that prover,
+and each result into a verdict that names the model errors which the proof leaves open. A proof that fails makes the
+property *unknown*, never *violated*.
+"""
 
 from __future__ import annotations
 
