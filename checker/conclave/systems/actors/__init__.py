@@ -1,6 +1,16 @@
 """Model checking of actors written in ordinary Python, and a runtime that serves the same classes on a network.
 
-Start with ``actor.py``, the user's interface. ``local.py`` executes each step of a single actor once, and the rules in
-``model.py`` look the results up in tables that grow during the search. ``audit.py`` tests for hidden state, and
-``host.py`` runs an actor on a real network.
+The code of an actor is not compiled. Each step of a single actor is executed once and tabulated, and one model, the
+same for all actors, looks the steps up and adds links, time and faults. This is sound if a state determines what the
+actor does next, so much of the package tests that. Start with ``actor.py``, the user's interface, then ``local.py``.
+
+* From a class to a model: ``build.py`` makes the model class, and ``binding.py`` binds it. ``model.py`` has its rules.
+* One step: ``runtime.py`` calls the handlers, ``process.py`` feeds it events and choices, and ``sandbox.py`` refuses
+  clocks, randomness and I/O. ``snapshot.py`` and ``frames.py`` identify the state after it.
+* The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
+* A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
+  counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass, and
+  ``horizon.py`` that the last tick is late enough.
+* Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
+* ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

@@ -1,4 +1,10 @@
-"""Verdicts for actor systems: an engine checks the tabulated steps, and live actors confirm its results."""
+"""Verdicts for actor systems: an engine checks the tabulated steps, and live actors confirm its results.
+
+``ActorCheck.check`` lets an engine search the model while the tables grow. Its verdicts are only as good as the tables,
+so each counterexample is replayed on live actors (``replay.py``), and "holds" stands only after the tests for a
+timelock (``timelock.py``) and for hidden state (``audit.py``). If time runs out before those end, the verdict is
+"unknown". Only engines that can call back into Python are accepted; solvers and clusters cannot.
+"""
 
 from __future__ import annotations
 

@@ -19,7 +19,10 @@ _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 
 @dataclass(frozen=True)
 class ActorConfig:
-    """``classes`` and ``names`` list the nodes, then the parties. ``values`` has parameters and party numbers."""
+    """The actors of one configuration.
+
+    ``classes`` and ``names`` list the nodes, then the parties. ``values`` has parameters and party numbers.
+    """
 
     n: int
     classes: tuple[type[Actor], ...]

@@ -1,4 +1,11 @@
-"""Captures the state of suspended code: its instruction, the variables that can still matter, and its value stack."""
+"""Captures the state of suspended code: its instruction, the variables that can still matter, and its value stack.
+
+Two suspended calls are in the same state if they wait at the same instruction with the same values. A backward liveness
+analysis of the bytecode finds the variables that are dead there (``place_of``). The value stack, which holds the
+iterator of a loop, for example, is harder: ``gc`` reveals that of a coroutine in most Pythons, but never that of a
+greenlet. Such code is rewritten to keep its pending values in variables (``rewriting.py``). If a frame may still hide a
+value, ``UnreadableState`` is raised, since a search would take different states for equal.
+"""
 
 from __future__ import annotations
 

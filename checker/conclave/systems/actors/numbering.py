@@ -1,4 +1,10 @@
-"""Numbers the states, messages and timers of actors, and computes the sizes that a model needs for them."""
+"""Numbers the states, messages and timers of actors, and computes the sizes that a model needs for them.
+
+A compiled model has fixed capacities, its ``TableShape``, but what actors need shows only as they run. ``Numbering``
+first takes random runs as a warm-up, and notes the needs of each step that it sees. ``shape`` adds headroom to them. If
+a step of the search does not fit, ``tables.py`` raises ``Overflow``, and the search begins again with the next
+*generation* of the shape. So a wrong estimate costs time, and never changes a verdict.
+"""
 
 import math
 import operator

@@ -1,4 +1,11 @@
-"""The checker's runtime: it feeds a live actor with given events and choices, and records the effects."""
+"""The checker's runtime: it feeds a live actor with given events and choices, and records the effects.
+
+A *move* is an event together with the result of each ``choose``, and perhaps a point at which the actor crashes. It
+holds all that a step may depend on besides the state, so the same moves always lead to the same state. Start with
+``CheckedProcess.take``, which executes one move. Nothing is really sent and no timer runs: the process only lists its
+messages, timers and choices, from which ``local.py`` makes an outcome. ``host.py`` is the counterpart for a real
+network.
+"""
 
 from __future__ import annotations
 

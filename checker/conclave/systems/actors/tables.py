@@ -1,4 +1,10 @@
-"""The lookup tables of one compiled model, filled on demand: steps, observable views, and predicates of actors."""
+"""The lookup tables of one compiled model, filled on demand: steps, observable views, and predicates of actors.
+
+The rules of ``model.py`` pack a state, an event and a choice into one integer key. If the table has no row for it, the
+search calls back: ``Tables.outcome`` takes the key apart, the actor executes the step, and ``Tables._step`` writes the
+successor, the timers and the messages into a row of bit fields. Views and predicates work alike, with states as keys. A
+step that does not fit the present ``TableShape`` raises ``Overflow``, so no number is ever truncated.
+"""
 
 from __future__ import annotations
 

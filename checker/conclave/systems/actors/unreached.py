@@ -1,4 +1,10 @@
-"""Finds the lines of an actor class that no reachable step executed, except those that the configuration disables."""
+"""Finds the lines of an actor class that no reachable step executed, except those that the configuration disables.
+
+``line_tracer.py`` knows which lines ran. ``_ClassCoverage`` walks the syntax tree of a class, and sorts the other
+blocks into *excluded* ones, which need a fault that is off or another value of a parameter, and *unreached* ones.
+Exclusion then spreads to a fixed point: a block is excluded if only excluded code sends the message, sets the timer or
+assigns the attribute that it depends on. Names are matched by spelling, so the result is a hint; no verdict uses it.
+"""
 
 import ast
 import linecache

@@ -1,4 +1,10 @@
-"""Conformance testing: runs that cover every transition of the model and then random runs, or one given run."""
+"""Conformance testing: runs that cover every transition of the model and then random runs, or one given run.
+
+``conform`` has two phases. ``TransitionCover`` visits the model's states breadth first, and starts a new system for
+each run that covers further transitions. Then Hypothesis chooses long random runs, which find behavior that depends on
+state that the model lacks. ``lockstep.py`` executes each run, and a failing one is shrunk by deleting steps. This is
+testing, not proof: the result says how much of the model was covered.
+"""
 
 from __future__ import annotations
 

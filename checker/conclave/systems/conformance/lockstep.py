@@ -1,4 +1,11 @@
-"""Executes one run on the model and on the system, and compares their variables and messages after every step."""
+"""Executes one run on the model and on the system, and compares their variables and messages after every step.
+
+The model leads. ``Lockstep.take`` performs a step in the interpreter, and then calls the system's ``step``,
+``deliver``, ``crash`` or ``restart``. The system's ``view`` of each live party must then agree with the model, and so
+must the steps that it ``wants``, if it has that method. ``MessageTracker`` pairs each message of the system with one of
+the model and mirrors the model's links, so that the system receives its own objects. The first mismatch raises
+``Difference``.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +68,8 @@ def start_lockstep(setup: ConformanceSetup, initial: PackedState) -> Iterator[Lo
 
 
 class Lockstep:
+    """One run of the model and the system. ``packed`` and ``state`` are two forms of the model's present state."""
+
     def __init__(self, setup: ConformanceSetup, packed: PackedState) -> None:
         self.setup = setup
         self.start = packed

@@ -1,4 +1,10 @@
-"""Lists failed elections: the candidate, its attempts and votes, and who refused. One log is enough."""
+"""Lists failed elections: the candidate, its attempts and votes, and who refused. One log is enough.
+
+``failed_elections`` first follows the acts of each candidate, and cuts them into attempts. The logs of the voters add
+why they refused, and reveal the attempts of a candidate whose own log shows none. Attempts that won are dropped, and
+those of one candidate between the same two victories become one ``FailedElection``. The list is for the reader only: it
+matches lines of different members by their times, and no verdict uses it.
+"""
 
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence

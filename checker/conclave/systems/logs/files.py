@@ -1,4 +1,10 @@
-"""Reads log files: detects their format, their direction, and the election group that they concern."""
+"""Reads log files: detects their format, their direction, and the election group that they concern.
+
+``LogFiles.read`` goes from file names to ``Logs``. The first line that a format recognizes decides the format of a
+file, and the format with the most files wins. Their entries are put oldest first, restricted to one group, sorted by
+member (``members.py``), and parsed by the format. A line that seems to concern elections but matches no pattern is kept
+in ``Logs.unread``, so that such logs are never accepted. A later call reads only the new lines, for ``--follow``.
+"""
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace

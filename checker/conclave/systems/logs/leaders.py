@@ -1,4 +1,10 @@
-"""The table of leaders: who led when, how long there was no leader, and why each election began."""
+"""The table of leaders: who led when, how long there was no leader, and why each election began.
+
+The input is a list of facts, such as that a node seeks the leadership, leads, or stops leading. Most come from the
+parser of a format; the functions at the end derive more from acts, or from a run of the model. ``leader_periods`` sorts
+the facts by time, and makes a period of each election. A leader that crashes logs nothing, so its period ends when the
+next election begins. The table trusts the clocks of all members, and no verdict uses it.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

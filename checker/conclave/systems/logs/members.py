@@ -1,4 +1,10 @@
-"""Finds the members of a cluster: who wrote each entry, and which members the lines only name or imply."""
+"""Finds the members of a cluster: who wrote each entry, and which members the lines only name or imply.
+
+A file may hold several members, a member may have several files, and some systems never name the writer of a line.
+``group_by_member`` splits the entries by logged ID, file and origin, and merges files that overlap. Formats that name
+only peers call ``resolve_addresses``, which assigns addresses to logs by elimination. ``read_all_members`` adds unnamed
+members if a logged quorum implies more, since a model with too few nodes would have the wrong majority.
+"""
 
 import re
 from collections import Counter

@@ -1,4 +1,10 @@
-"""Finds the steps of a model that match a logged event in a given state, or the reason why none does."""
+"""Finds the steps of a model that match a logged event in a given state, or the reason why none does.
+
+An event says only some things about a step: perhaps its rule, its message, and some values before and after it.
+``StepMatcher.outcomes`` lists the steps of the event's node that fit the rule and the message, performs each in the
+interpreter, and keeps those that agree with all logged values. ``search.py`` chooses among them. For an event that it
+cannot get past, ``obstacle`` repeats these tests, and puts the first that fails into words.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -48,6 +54,8 @@ class StuckEvent:
 
 
 class StepMatcher:
+    """Holds events against the steps of one model. ``tried`` counts the steps executed, for the search's budget."""
+
     def __init__(self, model: Model, names: NodeNames) -> None:
         self.model = model
         self.names = names
