@@ -1,4 +1,13 @@
-"""Checks programs: run first, prove second. Live runs find most violations in seconds, and a search adds the proof."""
+"""Checks programs: run first, prove second. Live runs find most violations in seconds, and a search adds the proof.
+
+Start with ``RunThenProve.check``. It searches in this process while a worker takes live runs, gives both turns on the
+cores, and cancels the search once it can add nothing. Then it merges the results, and keeps the shorter counterexample.
+``simulate`` and ``search_alone`` are the two halves on their own.
+
+Only the search can say "holds". A live run decides a property only after it has been repeated on new processes
+(``_Verdicts.confirm``). What holds up to a last tick becomes "unknown" unless the long runs beyond that tick have ended
+and agree.
+"""
 
 from __future__ import annotations
 

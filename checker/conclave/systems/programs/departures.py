@@ -19,7 +19,10 @@ class Treatment(Enum):
 
 
 class Departure(NamedTuple):
-    """``patches`` has what is replaced, in the form "module: name name; module: name"."""
+    """One difference from the real world.
+
+    ``patches`` has what is replaced, in the form "module: name name; module: name".
+    """
 
     original: str
     treatment: Treatment

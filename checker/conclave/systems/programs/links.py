@@ -1,4 +1,11 @@
-"""The links between programs and parties, and their faults. UDP loses what cannot pass; TCP holds it back."""
+"""The links between programs and parties, and their faults. UDP loses what cannot pass; TCP holds it back.
+
+``ProgramLinks`` is the layer of the model between ``actors/model.py`` and ``model.py``, and is compiled like any model.
+It adds ``tcp``, a second network beside the datagrams, which knows the links between processes but not their
+connections. A broken link keeps up to ``held_writes`` segments until it heals. If there were more, or a process
+crashes, or a kernel gives up, a ``RESET`` breaks all connections of that pair. ``_environment`` tells a step which
+peers listen, are down or do not answer, so that ``connect`` needs no step of the peer.
+"""
 
 from __future__ import annotations
 

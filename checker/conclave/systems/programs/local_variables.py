@@ -12,7 +12,9 @@ from conclave.systems.programs.machine.scheduler import frames_of, is_users
 
 
 class Locals(Mapping[str, Any]):
-    """``"leader"`` is the variable of the outermost function that has one, and ``"elect.leader"`` that of ``elect``.
+    """The local variables of one process, by name.
+
+    ``"leader"`` is the variable of the outermost function that has one, and ``"elect.leader"`` that of ``elect``.
 
     A state leaves out the variables that the code never reads again. So the world learns each name that is asked for.
     """

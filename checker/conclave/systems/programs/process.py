@@ -1,4 +1,11 @@
-"""The checker's runtimes of programs and servers: they turn events into steps, and collect the packets that leave."""
+"""The checker's runtimes of programs and servers: they turn events into steps, and collect the packets that leave.
+
+Start with ``ProgramProcess.take``. It advances the clock, hands the event to the machine (a start, a packet, or the end
+of a wait), and runs all threads until they wait. The earliest of their deadlines becomes the one timer that the model
+sees. Whatever is open in between, such as the order of threads, goes through ``choose``, so a move determines the step.
+Before each change of a file, the process notes a ``Cut``, at which it may crash. ``capture`` identifies the state
+afterwards. ``ServerProcess`` is much simpler: it has no machine, and calls the handlers of a ``Server``.
+"""
 
 import gc
 import inspect
@@ -93,7 +100,10 @@ class Ending(NamedTuple):
 
 
 class VirtualProcess(CheckedProcess):
-    """An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning."""
+    """What programs and servers have in common: they send packets, and have one timer for their earliest deadline.
+
+    An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning.
+    """
 
     config: ProgramConfig
 
@@ -133,6 +143,8 @@ class VirtualProcess(CheckedProcess):
 
 
 class ServerProcess(VirtualProcess):
+    """One member of a ``Server`` party, with its open connections."""
+
     def __init__(self, config: ProgramConfig, me: int) -> None:
         super().__init__(config, me)
         self._connections: set[Connection] = set()
@@ -212,6 +224,8 @@ class ServerProcess(VirtualProcess):
 
 
 class ProgramProcess(VirtualProcess):
+    """One program across its restarts. Each life has a new ``Machine``; only the ``Remains`` pass to the next."""
+
     disk: Any
 
     def __init__(self, config: ProgramConfig, me: int, modules: Modules) -> None:

@@ -1,4 +1,10 @@
-"""What all processes of a check agree on and Conclave finds out as they run: the tick, the ports, the kind of clock."""
+"""What all processes of a check agree on and Conclave finds out as they run: the tick, the ports, the kind of clock.
+
+Nobody declares these. A ``World`` begins with the cheapest guess: no tick, no features, and clocks that show only
+differences. The machine reports what a step needs. The tick is the greatest common divisor of all durations, unless the
+user gives one. If a need invalidates the steps so far, ``version`` rises and ``Retuned`` is raised, and the run or the
+search begins again. Knowledge only grows, so a search that ends has had all that its steps needed.
+"""
 
 import math
 import os

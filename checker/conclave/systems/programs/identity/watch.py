@@ -45,7 +45,10 @@ class Fields:
 
 
 class Watch:
-    """The caller has to keep the items of each collection alive, so that no other object gets the address of one."""
+    """A set of collections, which can be asked for those that have been written to.
+
+    The caller has to keep the items of each collection alive, so that no other object gets the address of one.
+    """
 
     def __init__(self) -> None:
         self._collections: list[Any] = []

@@ -1,4 +1,10 @@
-"""The local states of a live run: a tree of histories, with one living process for each node and party."""
+"""The local states of a live run: a tree of histories, with one living process for each node and party.
+
+The search digests each state to recognize it, which is slow. Here no state is read: each new step makes a new
+``LocalState``, and the process that took it stays alive for the next step. So a run that only goes forward executes
+each move once. If a run needs another state of the tree, ``LiveBehavior.live`` repeats the moves that lead there, on a
+new process if it has to. The seed of an event stands for its choices; ``_move_for`` decodes it.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +81,9 @@ class LiveWorld(World):
 
 
 class LiveBehavior(ProgramBehavior):
-    """A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
+    """The steps of live runs.
+
+    A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
 
     modules: for each node and party, the libraries that it runs on. Processes that share them take turns through the
         journal, at a cost that grows with the libraries.

@@ -49,7 +49,7 @@ _COUNT = _SampledType(1, MAX_TICKS, str)
 
 
 class LiveNumbering(Numbering):
-    """Has all the room from the beginning, and so needs no warm-up."""
+    """A numbering that has all the room from the beginning, and so needs no warm-up."""
 
     def _warm_up(self) -> tuple[int, bool]:
         self._need_timer(Alarm.wait, "timed")
@@ -85,7 +85,10 @@ class LiveNumbering(Numbering):
 
 
 class LiveTables(Tables):
-    """The ``way`` of a step is the seed of its choices. A row has only the first three fields."""
+    """The tables of a live model.
+
+    The ``way`` of a step is the seed of its choices. A row has only the first three fields.
+    """
 
     numbering: LiveNumbering
     _last: tuple[int, tuple[LocalState, MoveOutcome | None]] | None = None

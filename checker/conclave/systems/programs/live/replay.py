@@ -46,7 +46,7 @@ class Leaderless(NamedTuple):
 
 @dataclass(frozen=True)
 class Replayer:
-    """Its methods return None if a run does not repeat within the ``limit``."""
+    """Repeats live runs. Its methods return None if a run does not repeat within the ``limit``."""
 
     model: LiveSystem
     limit: Deadline

@@ -1,4 +1,10 @@
-"""One live run: its state, the steps that it can take, and the properties that it has violated."""
+"""One live run: its state, the steps that it can take, and the properties that it has violated.
+
+A driver (``sweep.py``, ``swarm.py``) offers steps to ``LiveRun.take``. Starts, arrivals, timeouts and ticks go the
+quick way, through the ``EventQueue``. Faults go through the interpreter, and so does a step that fails on the quick
+way, after the queue is restored from the last checkpoint. Invariants are checked after each step; those that depend
+only on the leaders, after each change of these. Steps are recorded as ``Choice``, so that another run can follow them.
+"""
 
 from __future__ import annotations
 
@@ -84,7 +90,9 @@ class Gap(NamedTuple):
 
 
 class LiveRun:
-    """``violations`` has, by the name of a property, the number of steps after which it is first violated.
+    """A run from the initial state, which grows by ``take``.
+
+    ``violations`` has, by the name of a property, the number of steps after which it is first violated.
 
     is_interpreted: whether the interpreter takes all steps, and not only faults and what is unusual.
     """

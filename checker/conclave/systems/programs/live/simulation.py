@@ -1,4 +1,10 @@
-"""Takes live runs one after the other, and keeps what they find."""
+"""Takes live runs one after the other, and keeps what they find.
+
+``LiveSimulation._schedule`` yields *drives*, functions that each steer one run: a short plain run, the sweep
+(``sweep.py``) mixed with random runs (``swarm.py``), a long run for each fault, and then ever longer random runs. Its
+shares count steps, not seconds. ``findings`` performs the drives, shrinks each run that violates a property, and keeps
+a ``Tally`` of what was covered. If the programs retune the world, only the present run begins again.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +59,10 @@ events. Beyond that, their steps grow with the square root, so that a large swee
 
 @dataclass(frozen=True)
 class BriefRuns:
-    """These count as runs, but cover far less than the others. ``with_fault`` is None if no step can be a fault."""
+    """The runs that end soon after a first election.
+
+    These count as runs, but cover far less than the others. ``with_fault`` is None if no step can be a fault.
+    """
 
     runs: int = 0
     max_steps: int = 0

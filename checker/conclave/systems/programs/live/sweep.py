@@ -1,4 +1,11 @@
-"""Puts one fault at each place of a plain run, for each duration that matters, and waits for a leader after it."""
+"""Puts one fault at each place of a plain run, for each duration that matters, and waits for a leader after it.
+
+Random runs rarely hit the one line at which a pause breaks a lease, so the sweep is systematic. Start with
+``Sweep.runs``. A survey takes a run without faults, and collects its places (``places.py``). Each later run repeats it
+up to one place, strikes, lets the fault last, ends it, and watches what follows. A fault lasts first until another node
+leads, then just beyond the durations that the programs wait for or compare with. Races between an expiry and a request
+(``races.py``) are run in both orders. ``coverage`` says what was tried, for the verdict.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +63,10 @@ _TITLES = {
 
 
 class Sweep:
-    """What is done stays done when the tick becomes finer: places are known by code, and durations in milliseconds."""
+    """The runs of one sweep, and what they have covered.
+
+    What is done stays done when the tick becomes finer: places are known by code, and durations in milliseconds.
+    """
 
     def __init__(self, world: World, max_length: int) -> None:
         self._world = world

@@ -1,4 +1,11 @@
-"""Compiled packages. One that a library can do without is withheld; the others run for real, guarded by the kernel."""
+"""Compiled packages. One that a library can do without is withheld; the others run for real, guarded by the kernel.
+
+Compiled code cannot run on the virtual machine. When a program imports some, ``CompiledPackages.admit`` looks up the
+stack for a library that catches the ``ImportError``, and if there is one, lets it take its fallback in Python.
+Otherwise the checker's own Python imports the whole package, and from then on each step runs under the guard of
+``kernel.py``. A system call for real input or output fails, and the program is refused with the name of the package. On
+a system without that guard, only the packages that the user calls ``harmless`` are imported.
+"""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from conclave.systems.programs.machine.scheduler import Impure
 
 
 class EnvironmentReads:
-    """``module`` is the ``os`` of the programs."""
+    """The environment variables that libraries have used at import. ``module`` is the ``os`` of the programs."""
 
     def __init__(self, module: ModuleType) -> None:
         self._class = module._Environ

@@ -45,7 +45,10 @@ class _Modules(Protocol):
 
 
 class Importer:
-    """``bootstrap`` and ``external`` are ``importlib._bootstrap`` and ``importlib._bootstrap_external``."""
+    """The import machinery of programs.
+
+    ``bootstrap`` and ``external`` are ``importlib._bootstrap`` and ``importlib._bootstrap_external``.
+    """
 
     def __init__(self, modules: _Modules, home: str) -> None:
         self._modules = modules

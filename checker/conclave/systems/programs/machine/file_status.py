@@ -1,4 +1,10 @@
-"""The results of ``os.stat`` and ``os.scandir``."""
+"""The results of ``os.stat`` and ``os.scandir``.
+
+Times and inode numbers would make equal states differ, so a volume keeps them only if a program reads them. Their
+fields in ``StatResult`` are therefore properties: the first read notes a feature of the world, and the check begins
+again with it. The order of a listing is not promised, so it is a choice: at each listing of the shared directory, and
+once in the life of a process for the private directories that its own code lists.
+"""
 
 from __future__ import annotations
 

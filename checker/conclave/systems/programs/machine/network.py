@@ -1,4 +1,11 @@
-"""The kernel's side of the sockets of one process: datagrams, connections, and the packets that arrive."""
+"""The kernel's side of the sockets of one process: datagrams, connections, and the packets that arrive.
+
+``sockets.py`` calls ``Network`` to send, and the process calls ``receive`` for each packet that the model delivers. The
+links are the model's (``programs/links.py``); here, packets find their ``Endpoint``. TCP has no handshake: a step knows
+whether its peer listens (``peers.py``), so ``connect`` is decided at once, and the first segment opens the other end.
+What Linux does in the background, repeating a request to connect or a lost segment, is done by threads of the kernel,
+whose outcomes are choices.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +53,10 @@ RETRANSMISSION_INTERVAL = 200
 
 
 class Network:
-    """A connection of None is closed at this end, the client, and waits for the server to close."""
+    """The sockets of one life of a process.
+
+    A connection of None is closed at this end, the client, and waits for the server to close.
+    """
 
     def __init__(self, machine: Machine) -> None:
         self.machine = machine

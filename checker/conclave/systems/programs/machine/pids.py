@@ -23,7 +23,7 @@ _REMEDY = "test for a process with os.kill(pid, 0), or lock the PID file with fc
 
 
 class ProcessTable:
-    """``latest`` has the last pid of each process, and whether it is in use."""
+    """The pids of one host. ``latest`` has the last pid of each process, and whether it is in use."""
 
     def __init__(self, size: int) -> None:
         self.latest = [(FIRST_PID + process - size, False) for process in range(size)]

@@ -1,4 +1,9 @@
-"""The module ``select`` of a program: ``select``, ``poll`` and ``epoll``, on which the real ``selectors`` stands."""
+"""The module ``select`` of a program: ``select``, ``poll`` and ``epoll``, on which the real ``selectors`` stands.
+
+All three ask ``events_of`` what a descriptor is ready for, and let the thread wait in the scheduler until something is.
+They report in the order that Linux has, since that decides which callback of an event loop runs first. For that,
+``network.py`` notifies each ``Epoll`` when something happens to a socket. ``SELECT`` holds the members of the module.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +86,7 @@ def _select(readers: Iterable[Any], writers: Iterable[Any], failed: Iterable[Any
 
 
 class Poll:
-    """Reports in the order of registration."""
+    """``select.poll``, which reports descriptors in the order of their registration."""
 
     def __init__(self) -> None:
         self._masks: dict[int, int] = {}

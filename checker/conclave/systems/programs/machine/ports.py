@@ -28,7 +28,7 @@ _PLAIN_BIND = "bind without SO_REUSEADDR"
 
 
 class Ports:
-    """``bound`` is sorted by protocol and port, and then by age."""
+    """The sockets that have a port. ``bound`` is sorted by protocol and port, and then by age."""
 
     def __init__(self, machine: Machine) -> None:
         self._machine = machine

@@ -1,4 +1,13 @@
-"""The virtual machine of one process, and its scheduler. Threads are greenlets, which wait or are preempted."""
+"""The virtual machine of one process, and its scheduler. Threads are greenlets, which wait or are preempted.
+
+``Machine.run`` is one step: it switches to ready threads until all of them wait, and which of several goes next is a
+choice. Every call that blocks ends in ``Machine.suspend``, which notes a condition and a deadline, and switches back.
+No time passes within a step. A thread runs until it waits, unless the fault ``preemption`` ends the step at a lock, a
+socket or a file. The frames of a waiting thread are part of the state, those of this package included.
+
+The virtual modules find their machine through ``current``. The functions after the classes serve them and the rewritten
+code of programs.
+"""
 
 from __future__ import annotations
 

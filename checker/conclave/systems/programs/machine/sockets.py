@@ -1,4 +1,10 @@
-"""The module ``_socket`` of a program, on which the real ``socket`` stands."""
+"""The module ``_socket`` of a program, on which the real ``socket`` stands.
+
+``Socket`` does what CPython's class in C does: it checks arguments, applies its timeout, and raises the errors that
+Linux would. It holds only a descriptor and its own settings. The state of a connection is in an ``Endpoint``
+(``endpoints.py``), and ``network.py`` moves the packets. A call that blocks waits in the scheduler until its endpoint
+is ready. Writing never waits for room, since buffers are unlimited. ``SOCKET`` holds the members of the module.
+"""
 
 from __future__ import annotations
 
@@ -86,7 +92,7 @@ def _require_known(flags: int) -> None:
 
 
 class Socket:
-    """Writing never waits: buffers are unlimited."""
+    """``_socket.socket``, the base class of ``socket.socket``."""
 
     __slots__ = ("_descriptor", "_family", "_machine", "_proto", "_timeout", "_type")
 

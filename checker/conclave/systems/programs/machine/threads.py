@@ -1,4 +1,10 @@
-"""The module ``_thread`` of a program, on which the real ``threading`` stands."""
+"""The module ``_thread`` of a program, on which the real ``threading`` stands.
+
+A thread is a greenlet of ``scheduler.py``, and a lock is a flag on which it waits. Conditions, events and queues are
+the standard library's own, built on these locks. Under the fault ``preemption``, a thread may lose the processor before
+it takes a lock and after it releases one. Switches that show nothing new are left out: those inside ``threading``, and
+those while a lock is held, unless the program tests locks. ``THREAD`` holds the members of the module.
+"""
 
 from __future__ import annotations
 
@@ -307,7 +313,10 @@ def set_generator_hooks(firstiter: Any = ..., finalizer: Any = ...) -> None:
 
 
 class _Finalizer:
-    """A generator may be freed while another process runs, or when its own is thrown away."""
+    """Calls the finalizer of asynchronous generators only while its own process runs.
+
+    A generator may be freed while another process runs, or when its own is thrown away.
+    """
 
     def __init__(self, function: Callable[[Any], None], machine: Machine) -> None:
         self._function = function

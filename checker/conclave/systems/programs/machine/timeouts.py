@@ -4,7 +4,7 @@ import math
 from typing import Any
 
 _LONGEST = 2**63 / 1e9
-"""It counts nanoseconds in 64 bits."""
+"""CPython counts nanoseconds in 64 bits."""
 
 
 def require_seconds(seconds: Any) -> None:

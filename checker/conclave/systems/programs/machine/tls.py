@@ -1,4 +1,9 @@
-"""The module ``ssl`` of a program. Both ends of a connection are virtual, so TLS passes all bytes on as they are."""
+"""The module ``ssl`` of a program. Both ends of a connection are virtual, so TLS passes all bytes on as they are.
+
+There is no handshake, no encryption and no verification, and a verdict names that among its assumptions. ``Context``
+accepts any setting. It wraps a socket in a ``Socket``, or for asyncio two buffers in a ``Filter``; both only forward. A
+program that needs the bytes of a certificate is refused. ``SSL`` holds the members that are replaced.
+"""
 
 from __future__ import annotations
 

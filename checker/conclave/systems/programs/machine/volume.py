@@ -99,7 +99,9 @@ class Node:
 
 
 class Volume:
-    """``entries`` has what differs from the real files, with None for one that is deleted.
+    """One file system, as changes on top of the real files.
+
+    ``entries`` has what differs from the real files, with None for one that is deleted.
 
     mount: the shared directory. A private volume ends there, and the shared one begins.
     """

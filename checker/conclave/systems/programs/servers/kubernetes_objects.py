@@ -29,7 +29,10 @@ _UNSUPPORTED = ("finalizers", "generateName", "immutable", "strategy", "preferre
 
 
 class Resource(NamedTuple):
-    """``fields`` has the type of each field; ``dict`` is a map of strings, and a list holds the type of its items."""
+    """A kind of object.
+
+    ``fields`` has the type of each field; ``dict`` is a map of strings, and a list holds the type of its items.
+    """
 
     kind: str
     version: str

@@ -1,4 +1,10 @@
-"""``KubernetesServer``: the part of the Kubernetes API through which programs elect."""
+"""``KubernetesServer``: the part of the Kubernetes API through which programs elect.
+
+An election there relies on optimistic concurrency. Each write takes the next ``resourceVersion`` from one counter, and
+an update that names another version than the stored one fails with 409 (``_update``). The server expires nothing:
+clients judge a Lease by its times. Start with ``respond``, which routes a request; each is one atomic step. What the
+real server rejects gets its error status, and what is not modeled, such as a watch, is refused.
+"""
 
 import json
 import re

@@ -1,4 +1,11 @@
-"""A Redis command as a pure function on plain data. It runs in a new ``fakeredis`` server, whose clock stands still."""
+"""A Redis command as a pure function on plain data. It runs in a new ``fakeredis`` server, whose clock stands still.
+
+``execute`` loads the keys, scripts and sessions of a ``Data`` into the new server, runs one command, and reads
+everything back in sorted order, so that equal contents give equal states, and results can be cached. The clock stands
+at 0, so a time of expiry is the time that is left. A command cannot choose or read a clock here: its ``Result`` says
+what it needed, and ``redis_server.py`` calls again with that ``Given``. ``_Client`` corrects fakeredis where it differs
+from Redis.
+"""
 
 import re
 from collections import defaultdict

@@ -1,4 +1,10 @@
-"""``RedisServer``: a party that speaks the Redis protocol over virtual TCP, and expires keys in virtual time."""
+"""``RedisServer``: a party that speaks the Redis protocol over virtual TCP, and expires keys in virtual time.
+
+The server keeps its keys as plain data, splits the bytes of each connection into commands, and has
+``redis_commands.py`` execute them one at a time. A command that blocks stays unread, and is tried again after each
+other command and at its timeout. A key holds the milliseconds that it has left, not a date, so states repeat while time
+passes. Its expiry is a step of its own, which may come before or after a request of the same tick.
+"""
 
 import re
 from collections.abc import Iterable

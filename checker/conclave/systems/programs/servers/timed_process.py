@@ -11,7 +11,9 @@ from conclave.systems.programs.process import ServerProcess
 
 
 class TimedServerProcess(ServerProcess):
-    """It shares absolute time with the programs.
+    """A server that notices time without a deadline.
+
+    It shares absolute time with the programs.
 
     A class with ``__keeps_time__`` gets ``on_elapsed`` after a restart, too, and in absolute time only with 0.
     Any other has asked for ``wall_time``, and counts its deadlines down as usual.

@@ -1,4 +1,10 @@
-"""``ZooKeeperServer``: the sessions, connections and watches around the tree of ``zookeeper_tree.py``."""
+"""``ZooKeeperServer``: the sessions, connections and watches around the tree of ``zookeeper_tree.py``.
+
+A connection first opens or resumes a session, which outlives it. Each request renews the session, and runs as a
+``Transaction`` on the tree; its commit fires the watches, each only once. A session that stays silent expires at its
+timeout or one ``tick_time`` later, which is a choice, and its ephemeral nodes are deleted. The ensemble is one party,
+so ZooKeeper's own election and stale reads from followers are not modeled.
+"""
 
 import re
 import struct

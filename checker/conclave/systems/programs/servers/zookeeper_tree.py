@@ -20,7 +20,10 @@ from conclave.systems.programs.servers.zookeeper_wire import (
 
 @dataclass(frozen=True)
 class Znode:
-    """``owner`` is the session of an ephemeral node. ``sequence`` counts the children that were ever created."""
+    """A node of the tree.
+
+    ``owner`` is the session of an ephemeral node. ``sequence`` counts the children that were ever created.
+    """
 
     data: bytes | None = b""
     owner: int = 0

@@ -1,4 +1,10 @@
-"""What a trace of programs says without running them: the time of each step, who leads, and the fate of each packet."""
+"""What a trace of programs says without running them: the time of each step, who leads, and the fate of each packet.
+
+``moments_of`` makes a ``Moment`` of each step in three passes. The first adds up the ticks, and looks up the move of
+the process and whom each node follows. The second makes a ``Letter`` of each packet, and matches it with an arrow of
+the trace to learn whether it arrives. The third pairs replies with their requests, so that ``entries.py`` can show both
+as one line.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""A step of the server as a pure function: it answers the messages of the protocol, and resumes jobs that wait."""
+"""A step of the server as a pure function: it answers the messages of the protocol, and resumes jobs that wait.
+
+``step`` thaws a ``State`` into a ``Database``, lets ``Backend`` handle one event, and freezes the result, so steps can
+be cached. Each session works through its inbox (``_serve``). A statement becomes a ``Job``; if it needs a lock, it
+raises ``Wait`` and stays in the session with its progress, until ``_wake`` finds its way free. The real server runs
+sessions in parallel, so a job also pauses where others could tell: between the statements of one request, and before a
+commit. Which session goes on is a choice.
+"""
 
 import re
 import struct
@@ -44,7 +51,10 @@ _REMEDY = "see the SQL that it has: conclave help postgres"
 
 
 class Step(NamedTuple):
-    """``span`` is that of the clock, and ``durations`` are what the tick has to divide."""
+    """The outcome of a step: the next state, the replies, and what the step has needed of the world.
+
+    ``span`` is that of the clock, and ``durations`` are what the tick has to divide.
+    """
 
     state: State
     durable: State
@@ -139,6 +149,8 @@ def _tables(state: State, clock: Clock) -> dict[str, list[dict[str, Any]]]:
 
 
 class Backend:
+    """The server during one step. Each public method is an event, which changes ``database`` and adds ``replies``."""
+
     def __init__(self, database: Database, clock: Clock, evaluator: Evaluator, choices: Choices) -> None:
         self.database = database
         self.replies = defaultdict[Connection, bytes](bytes)

@@ -24,7 +24,10 @@ class Unordered(Exception):
 
 
 class Choices:
-    """``answers`` are those to ``Undecided`` and ``Unordered`` so far. With None, each choice has its first option."""
+    """The choices of one step.
+
+    ``answers`` are those to ``Undecided`` and ``Unordered`` so far. With None, each choice has its first option.
+    """
 
     def __init__(self, features: frozenset[str], answers: tuple[Any, ...] | None) -> None:
         self.features = features

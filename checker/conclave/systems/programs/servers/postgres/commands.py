@@ -1,4 +1,10 @@
-"""The statements that use no rows: transactions, settings, CREATE and LOCK."""
+"""The statements that use no rows: transactions, settings, CREATE and LOCK.
+
+They need no plan. ``run_command`` dispatches on the parse tree, changes the session or the database, and returns the
+tag that the client gets. CREATE is transactional: a table is visible only to its creator until the commit, and a second
+creator waits for that, and then fails even with IF NOT EXISTS, as in PostgreSQL. A statement that raises ``Wait`` is
+run again from its beginning. Any isolation level but READ COMMITTED is refused.
+"""
 
 from itertools import count
 

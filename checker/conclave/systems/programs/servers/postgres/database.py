@@ -1,4 +1,10 @@
-"""The state of the server: tables, the versions of rows, sessions and locks, and what ends a transaction."""
+"""The state of the server: tables, the versions of rows, sessions and locks, and what ends a transaction.
+
+``State`` is immutable and sorted, so that the search can compare it; ``Database`` is the same in dicts, for the time of
+one step. Only the session that locks a row can write it, so two versions suffice: ``committed`` for all others, and
+``pending`` for that session. A commit copies the second into the first, and a rollback restores a ``Savepoint``. Locks
+on tables and advisory locks are granted in the order of the queue ``waiting``. A deadlock is refused, not resolved.
+"""
 
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
@@ -33,7 +39,9 @@ class Table(NamedTuple):
 
 
 class Row(NamedTuple):
-    """``pending`` is what the session that holds the row's lock sees. None is a version in which there is no row.
+    """The two versions of a row.
+
+    ``pending`` is what the session that holds the row's lock sees. None is a version in which there is no row.
 
     superseded: the keys of versions that this session has written and replaced. They stay in the indexes, and make
         others wait, until its transaction ends.
@@ -102,7 +110,9 @@ class Savepoint(NamedTuple):
 
 @dataclass
 class Session:
-    """All fields are immutable values. ``status`` is that of the protocol: I, T in a transaction block, E if it failed.
+    """The state of one connection.
+
+    All fields are immutable values. ``status`` is that of the protocol: I, T in a transaction block, E if it failed.
 
     settings: those in force, those after a commit, and those after a rollback.
     unsent: the replies that wait for a late commit.
@@ -175,6 +185,8 @@ class Wait(Exception):
 
 
 class Database:
+    """A ``State`` in mutable form."""
+
     def __init__(self, state: State) -> None:
         self.name = state.name
         self.tables = dict(state.tables)

@@ -1,6 +1,10 @@
 """Translates expressions from PostgreSQL's parse tree to SQLite, and infers their types and those of parameters.
 
-Columns, parameters and the results of subqueries become named parameters of SQLite.
+``Translator.term`` has a method ``_on_NAME`` for each kind of node, and returns a ``Term``: SQL for SQLite, with its
+type in PostgreSQL. Columns, parameters and the results of subqueries become named parameters of SQLite. A literal or a
+parameter has the type "unknown" until ``cast`` gives it the one that its place needs. Where SQLite would compute
+otherwise, as with casts, overflow and timestamps, the SQL calls a function of ``evaluation.py``. Whatever has no
+translation raises ``Unsupported``.
 """
 
 import re
@@ -74,7 +78,10 @@ _FUNCTIONS = {
 
 
 class Term(NamedTuple):
-    """``scale`` is the number of digits after the point, if the type of a ``numeric`` declares it."""
+    """An expression for SQLite, with its type in PostgreSQL.
+
+    ``scale`` is the number of digits after the point, if the type of a ``numeric`` declares it.
+    """
 
     sql: str
     kind: str
@@ -87,7 +94,10 @@ def scale_of(kind: str, modifiers: tuple[int, ...]) -> int | None:
 
 @dataclass
 class Parameters:
-    """``untyped`` has the numbers of those that occur in a place that gives them no type, before they have one."""
+    """The types of a statement's parameters, as far as they are known.
+
+    ``untyped`` has the numbers of those that occur in a place that gives them no type, before they have one.
+    """
 
     kinds: dict[int, str] = field(default_factory=dict)
     untyped: set[int] = field(default_factory=set)
@@ -123,7 +133,10 @@ def type_of(fields: Node) -> tuple[str, tuple[int, ...]]:
 
 
 class Translator:
-    """``columns`` has a term for each name that is in scope. ``nested`` translates subqueries and aggregates."""
+    """Translates the expressions of one query.
+
+    ``columns`` has a term for each name that is in scope. ``nested`` translates subqueries and aggregates.
+    """
 
     def __init__(self, parameters: Parameters, nested: Callable[[str, Node], Term]) -> None:
         self.parameters = parameters

@@ -1,4 +1,10 @@
-"""From the text of a statement to its plan: the table that it uses, and its expressions for SQLite."""
+"""From the text of a statement to its plan: the table that it uses, and its expressions for SQLite.
+
+``plan_of`` takes a SELECT, INSERT, UPDATE or DELETE apart, has ``expressions.py`` translate each clause, and returns a
+``Plan`` for ``execution.py``. A query reads at most one table, and a subquery cannot refer to the outer row. A plan
+depends on no rows, so it is cached. Each node is held against the fields that are modeled (``only``), so an unknown
+clause is refused, not ignored. So is a statement whose effect depends on the choices of PostgreSQL's planner.
+"""
 
 import re
 from collections.abc import Iterator
@@ -39,7 +45,9 @@ class Output(NamedTuple):
 
 @dataclass
 class Plan:
-    """``verb`` is SELECT, INSERT, UPDATE or DELETE. The columns of a row are :c0, :c1, ..., those of ``excluded`` :x0.
+    """A statement or a subquery, with its expressions in the SQL of SQLite.
+
+    ``verb`` is SELECT, INSERT, UPDATE or DELETE. The columns of a row are :c0, :c1, ..., those of ``excluded`` :x0.
 
     source: for an INSERT, a query for each row of VALUES, or the one that it has.
     changes: the expression for each position that SET assigns; for a source, for all positions.
@@ -117,7 +125,7 @@ def _check_calls(plan: Plan, statement: str) -> None:
 
 
 class _Planner:
-    """It translates clauses in PostgreSQL's order, on which the types of parameters depend."""
+    """Plans one statement. It translates clauses in PostgreSQL's order, on which the types of parameters depend."""
 
     def __init__(self, declared: tuple[str, ...], definitions: tuple[str, ...]) -> None:
         self.parameters = Parameters({number: kind for number, kind in enumerate(declared, 1) if kind != "unknown"})

@@ -1,4 +1,10 @@
-"""The columns and constraints of tables, from the text of CREATE TABLE and CREATE INDEX."""
+"""The columns and constraints of tables, from the text of CREATE TABLE and CREATE INDEX.
+
+The state of the server keeps only that text, which is easy to compare. ``schemas_of`` derives a ``Schema`` for each
+table from it, and caches the result. Defaults, checks and the conditions of partial indexes are translated for SQLite
+here, once. Only unique indexes become part of a schema, since the others change no result. The catalogs that the model
+has are declared like tables.
+"""
 
 import re
 from dataclasses import dataclass, field, replace
@@ -28,7 +34,7 @@ CATALOGS = {
 
 
 class Column(NamedTuple):
-    """``default`` is an expression, or None for the next serial number."""
+    """A column of a table. ``default`` is an expression, or None for the next serial number."""
 
     name: str
     kind: str
@@ -52,6 +58,8 @@ class Key(NamedTuple):
 
 @dataclass
 class Schema:
+    """A table. ``required`` has the positions of the columns that are NOT NULL."""
+
     name: str
     columns: list[Column] = field(default_factory=list)
     required: set[int] = field(default_factory=set)

@@ -1,4 +1,10 @@
-"""The types of SQL, their text forms, and the casts between them. Values are what SQLite holds: numbers and strings."""
+"""The types of SQL, their text forms, and the casts between them. Values are what SQLite holds: numbers and strings.
+
+A value does not know its type, so each function takes that as a name from ``OIDS``, the *kind*. Booleans are 0 and 1,
+timestamps and intervals are microseconds (``clock.py``), and the other types that are no numbers are their text.
+``from_text`` and ``to_text`` read and write a value, and ``convert`` casts it. Input that PostgreSQL rejects raises
+``SqlError``; a spelling that it may accept, but the model does not know, raises ``Unsupported``.
+"""
 
 import json
 import math
