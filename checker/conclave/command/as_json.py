@@ -1,4 +1,9 @@
-"""Converts results to the plain dictionaries that ``--json`` prints."""
+"""Converts results to the plain dictionaries that ``--json`` prints.
+
+Start with ``run_as_dict``. Each function converts one part of a result, and spells out its keys: users' scripts read
+them, so they stay as they are when an attribute is renamed. A trace becomes its initial state and the names of its
+steps. Most keys for the optional parts of a verdict are left out if there is nothing to say.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""``conclave check [SUITE ...]``: check suites and compare the results with the expected ones."""
+"""``conclave check [SUITE ...]``: check suites and compare the results with the expected ones.
+
+``regression/suites/`` does the checking, and ``show_suites.py`` the printing. ``run`` selects the configurations, has
+them checked in several processes, and prints each result as it arrives. Unless ``--all`` is given, those that have not
+changed come from a cache, which also lets an interrupted command continue. Then it evaluates the comparisons between
+configurations, writes the reports, and with ``--record`` the suites. A selection that checks nothing is a usage error.
+"""
 
 from __future__ import annotations
 

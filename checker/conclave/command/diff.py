@@ -1,4 +1,10 @@
-"""``conclave diff OLD NEW [name=value ...]``: compare the verdicts, behavior and costs of two versions of a model."""
+"""``conclave diff OLD NEW [name=value ...]``: compare the verdicts, behavior and costs of two versions of a model.
+
+This module finds what to compare: two named versions, or with ``--since`` all models that may have changed, each in the
+configurations of its suites. ``regression/comparing/`` compares one configuration, and ``reports/change_text.py`` words
+the result. Unchanged configurations are printed at once, and the others at the end, those with changed verdicts first.
+What cannot be compared is listed with the reason, and an unknown result fails like a change.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""The entry point of ``conclave``: dispatches to a subcommand, and turns errors into messages and exit statuses."""
+"""The entry point of ``conclave``: dispatches to a subcommand, and turns errors into messages and exit statuses.
+
+``_MODULES`` names the module of each subcommand. Only the one that is asked for is imported, since most checks are
+small and start-up counts. Its ``add_to`` adds a parser, ``defaults.py`` fills in the project's defaults, and its
+``run`` returns the exit status. Subcommands raise errors and never exit; ``_run`` is the one place that prints them,
+and tells a mistake of the user from a bug in Conclave.
+"""
 
 import argparse
 import atexit

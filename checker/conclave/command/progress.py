@@ -1,4 +1,10 @@
-"""Progress output during long searches, including counterexamples as soon as they are found."""
+"""Progress output during long searches, including counterexamples as soon as they are found.
+
+Engines report through two callbacks of a ``Request``, one for progress and one for verdicts. ``progress_display``
+chooses what receives them: on a terminal, a status line that is overwritten, with counterexamples above it; otherwise a
+line every ten seconds; with ``--json``, nothing. Progress goes to standard error. The display remembers which
+counterexamples it has printed, so that the final report does not repeat them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""``conclave run MODEL [name=value ...]``: check one configuration of one model."""
+"""``conclave run MODEL [name=value ...]``: check one configuration of one model.
+
+Start with ``run``. It finds and binds the model, makes a ``Request`` of the command line, and hands that to
+``checking/run_engine.py``. Then it adds hints, simplifies the counterexamples, writes the reports, and has ``show.py``
+print the result. Engines and output formats declare their own options, which are only collected here. The exit status
+is 0 only if all that was asked holds and nothing was interrupted.
+"""
 
 import argparse
 import json

@@ -1,4 +1,10 @@
-"""Formats a result for the terminal: the verdicts and the first counterexample, or all details."""
+"""Formats a result for the terminal: the verdicts and the first counterexample, or all details.
+
+``show_run`` joins four parts: the title, a line for each verdict, the traces, and a footer with the scope and the
+notes. Nothing is said twice: a reason that several verdicts share, or a run that refutes several properties, appears
+once. ``_format_trace`` chooses how a trace is shown: programs get a timeline, a property that explains its violation in
+words gets a sequence diagram, and the others a list of steps with their values. ``reports/`` draws all three.
+"""
 
 from __future__ import annotations
 

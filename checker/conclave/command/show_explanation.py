@@ -1,4 +1,10 @@
-"""Output of ``conclave explain``, as text or JSON: who led when, and whether the logs are a run of the model."""
+"""Output of ``conclave explain``, as text or JSON: who led when, and whether the logs are a run of the model.
+
+The input is an ``Explanation`` of ``systems/logs/explain.py``. ``explanation_result`` makes one verdict of it, which is
+"unknown" whenever there is a doubt. ``show_explanation`` prints the tables of leaders and of failed elections, the
+verdict, and then the evidence: the lines that break a rule of the protocol, or else those that no step explains, each
+with what the model could have done there. ``explanation_as_dict`` has the same for ``--json``.
+"""
 
 import json
 from collections.abc import Sequence

@@ -1,4 +1,10 @@
-"""The output of ``conclave check``: one line per configuration and per comparison, with any differences."""
+"""The output of ``conclave check``: one line per configuration and per comparison, with any differences.
+
+``SuiteTable.print_row`` prints each ``SuiteResult`` as it arrives, and ``print_summary`` the totals, with a command
+that repeats each failure. Nothing is judged here: whether a result is as expected comes from its ledger
+(``regression/suites/ledger.py``). The outcome is followed by all that was skipped or excused (``describe_unchecked``),
+so that "all as expected" claims no more than was checked. ``result_as_dict`` has the same for ``--json``.
+"""
 
 import shlex
 from collections import Counter

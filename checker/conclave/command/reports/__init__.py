@@ -1,5 +1,13 @@
-"""Renders verdicts and traces as text, HTML, JSON and diagrams, independently of the engines.
+"""Renders verdicts and traces as text, HTML, JSON and diagrams. It reads results, whichever engine made them.
 
-Start with ``text.py`` for terminal output. ``flow.py`` extracts the sequence diagram that ``sequence/`` draws, and
-``evidence.py`` embeds it in a page.
+* Text: start with ``text.py``, which lists the steps of a trace.
+* Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
+  whole state graphs.
+* Pages: ``run_page.py`` is the report, ``evidence.py`` its section for one verdict, and ``page.py`` the skeleton. All
+  HTML and SVG is built with ``markup.py``, which escapes it. ``player.js`` steps through a trace.
+* The explorer: ``live/`` is the page on which one walks through a model, and ``standalone/`` is the same page with the
+  model in it, as JavaScript. Reports embed that, too.
+
+To add an output format, write a module in ``outputs/`` that defines ``OUTPUT``, an ``OutputFormat`` of ``output.py``.
+``conclave run`` and ``conclave check`` offer its option by themselves.
 """

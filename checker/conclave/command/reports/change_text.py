@@ -18,8 +18,9 @@ from conclave.semantics.traces.trace_text import format_step, join_with_and
 
 WIDTH = 100
 _STEPS = 12
+"""The steps of all runs together for which a screen has room."""
 _FURTHER_STEPS = 3
-"""A screen has room for the former number of steps, but shows at least the latter of each run."""
+"""The steps that are shown of a run even if the screen is full."""
 _EFFECTS = 3
 
 

@@ -1,4 +1,10 @@
-"""The HTML sections with evidence: the reason for a verdict, a step-by-step player for a trace, and probabilities."""
+"""The HTML sections with evidence: the reason for a verdict, a step-by-step player for a trace, and probabilities.
+
+``evidence_body`` is the section of one verdict, in the reports of checks, suites and faults. Its main part is
+``trace_player``. The page lays nothing out itself: the diagram is drawn here in up to four variants, for a desktop and
+a phone, whole and folded, and the states are embedded as JSON. ``player.js`` only shows one variant and the state at
+the selected step. A trace of programs gets the player of ``timeline/page.py`` instead.
+"""
 
 from functools import partial
 

@@ -1,4 +1,11 @@
-"""The content of a sequence diagram, before layout: lanes, arrows, spans, partitions, and the steps to fold."""
+"""The content of a sequence diagram, before layout: lanes, arrows, spans, partitions, and the steps to fold.
+
+``message_flow`` reads a trace for both renderers, ``sequence/svg.py`` and ``sequence/text.py``. Each party gets a lane,
+and each message an arrow from its send to its end. Who leads, is down, is paused or is cut off comes from asking the
+model's own methods, such as ``is_leader`` and ``reaches``, in every state; consecutive states with the same answer form
+a span. A model that lacks such a method just has no such spans. Positions are numbers of steps and states, never
+pixels.
+"""
 
 import textwrap
 from collections import defaultdict

@@ -1,4 +1,10 @@
-"""The HTML reports, of a single check and of suites: the verdicts, each linked to its evidence."""
+"""The HTML reports, of a single check and of suites: the verdicts, each linked to its evidence.
+
+``run_report`` lists the verdicts of one result, and ``suite_report`` has a matrix of configurations and properties.
+Each verdict links to a section of ``evidence.py``, of which ``report.js`` shows one at a time, beginning with the most
+telling. A page is one file that loads nothing. To keep that of a suite small, its sections are compressed row by row, a
+trace is drawn once in each row, and only a few unexpected rows embed their model for the explorer.
+"""
 
 import linecache
 from collections.abc import Sequence

@@ -1,4 +1,10 @@
-"""Explicit state graphs that are small enough to draw, their quotients, and their export to other tools."""
+"""Explicit state graphs that are small enough to draw, their quotients, and their export to other tools.
+
+``reachable_graph`` explores a model breadth first with the interpreter, and puts each state and step into words. The
+resulting ``SmallGraph`` can be drawn or exported without the model. ``fold_graph`` merges the vertices with the same
+key, by default those with the same leaders. Such a quotient is an overview: it may have paths that no run takes. The
+functions at the end write GraphML, DOT and Aldebaran.
+"""
 
 from __future__ import annotations
 

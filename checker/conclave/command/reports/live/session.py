@@ -1,4 +1,10 @@
-"""The request handlers of the interactive explorer: traces, enabled steps, searches and verdicts."""
+"""The request handlers of the interactive explorer: traces, enabled steps, searches and verdicts.
+
+The page owns the run. A request about it sends the number of an initial state and the names of all steps, and
+``ExplorerSession`` replays them with ``simulator.py``. So the server keeps no position, and a URL is enough to restore
+a run. Each name in ``endpoints`` is a method from JSON to JSON that validates its input. ``standalone/answers.js``
+implements the same requests in the browser.
+"""
 
 import threading
 from collections.abc import Callable, Mapping, Sequence

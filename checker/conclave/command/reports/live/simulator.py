@@ -1,4 +1,9 @@
-"""Steps through a model with the reference interpreter, and looks ahead for a limited time."""
+"""Steps through a model with the reference interpreter, and looks ahead for a limited time.
+
+``StepSimulator`` turns the names of steps, which is all that the page keeps, into a ``Trace``, and describes the
+enabled steps and the verdicts as JSON. The interpreter is slow, so ``look_ahead`` searches breadth first only until its
+time or its number of states is used up. It says how far it came, so that "not found" is not taken for "unreachable".
+"""
 
 from __future__ import annotations
 

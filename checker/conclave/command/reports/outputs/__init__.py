@@ -1,1 +1,5 @@
-"""The output formats, one per module. ``conclave.command.reports.output`` defines their interface."""
+"""The output formats, one per module. Each defines ``OUTPUT``; ``reports/output.py`` has the interface and finds them.
+
+``picture.py`` is the smallest example. ``page.py`` writes the HTML report and ``itf.py`` a trace for other tools;
+``junit.py``, ``summary.py`` and ``annotations.py`` report a suite to continuous integration.
+"""

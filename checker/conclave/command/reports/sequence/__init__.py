@@ -1,1 +1,5 @@
-"""Sequence diagrams of traces. Start with ``layout.py``, which positions everything for ``svg.py``."""
+"""Sequence diagrams of traces, drawn from the ``MessageFlow`` of ``reports/flow.py``.
+
+Start with ``layout.py``, which positions everything on the grid of ``frame.py``, and has ``labels.py`` find room for
+the labels. ``svg.py`` draws the result. ``text.py`` draws the same flow for a terminal, with a layout of its own.
+"""

@@ -1,4 +1,10 @@
-"""Lays out a sequence diagram: lanes shrink to the available width, and rows grow until all labels fit."""
+"""Lays out a sequence diagram: lanes shrink to the available width, and rows grow until all labels fit.
+
+``layout_sequence`` turns a ``MessageFlow`` into a ``SequenceLayout`` in pixels. Boxes and arrows follow from the grid
+of ``frame.py``. Labels are then placed greedily, each at the first of its candidate positions that is free
+(``labels.py``). A row in which a label finds no room grows by a line, and everything is placed again. The last of these
+rounds may truncate a label or let it cover lines. ``standalone/layout.js`` does the same in the browser.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace

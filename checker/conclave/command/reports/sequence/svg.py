@@ -1,4 +1,10 @@
-"""Renders the sequence diagram of a trace as SVG."""
+"""Renders the sequence diagram of a trace as SVG.
+
+``layout.py`` decides where everything goes; ``draw_sequence`` turns that into elements, from back to front. Colors and
+fonts are left to the classes of ``sequence.css``, and attributes such as ``data-step`` let ``player.js`` highlight a
+step and its messages. A page gets the lane names and the body as two SVGs, so that the names stay in view.
+``sequence_svg`` joins them, with their styles, into one image.
+"""
 
 import textwrap
 from collections.abc import Iterator

@@ -1,4 +1,10 @@
-"""Collects the metadata of a model that the standalone page needs: types, names, texts and the state table."""
+"""Collects the metadata of a model that the standalone page needs: types, names, texts and the state table.
+
+``ModelData`` has the two halves of a model in the browser. ``functions`` is code: ``javascript.py`` compiles each step,
+each property, and the views that a diagram needs, such as who leads. ``data`` is JSON: how to decode the cells of a
+state into values, and the words for rules and steps. Its keys are read by the scripts of this package, those of types
+by ``values.js``, so a new kind of type needs a case both there and in ``type_json``.
+"""
 
 from __future__ import annotations
 
