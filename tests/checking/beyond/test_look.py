@@ -5,6 +5,8 @@ from runpy import run_path
 
 import pytest
 
+from conclave.base.deadline import OutOfTime
+from conclave.checking.beyond import look
 from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verdicts.simplification import simplify_traces
@@ -229,6 +231,21 @@ def test_an_invariant_fails_beyond_the_bound(draft, terms, gap):
 def test_every_engine_is_followed_by_the_look(draft, engine):
     verdict = verdict_of(draft(CLIMB, term="Range(4)", claim="self.term[0] < 5"), "claim", engine)
     assert (verdict.outcome, verdict.certificate) == (VIOLATED, None)
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+def test_a_certificate_is_deleted_only_if_the_look_refutes_its_verdict(draft, tmp_path, monkeypatch, is_late):
+    def give_up(*_):
+        raise OutOfTime
+
+    if is_late:
+        monkeypatch.setattr(look, "look_beyond", give_up)
+    path = tmp_path / "proof.smt2"
+    model = draft(CLIMB, term="Range(4)", claim="self.term[0] < 5")
+    result = run_engine(Request(model, properties=["claim"], options={"certificate": path}), "induction")
+    verdict = result.verdict("claim")
+    assert (verdict.outcome, verdict.certificate) == (Outcome.UNKNOWN if is_late else VIOLATED, None)
+    assert path.exists() == is_late
 
 
 def test_an_invariant_fails_beyond_a_spread(draft):

@@ -25,7 +25,7 @@ from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import early_timeouts_suffix
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -192,8 +192,7 @@ def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
             f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter; "
             "declare that Counter to see the loop, or use --bounded to check the bounded model alone"
         )
-        unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason)
-        return replace(unknown, vacuous=None, certificate=None)
+        return verdict.as_unknown(Stop(Cause.HORIZON, reason))
 
     holding = counted.holding.get(verdict.property)
     if holding is None or verdict.outcome is not Outcome.UNKNOWN or verdict.beyond:

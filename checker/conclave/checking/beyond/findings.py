@@ -25,7 +25,7 @@ from conclave.semantics.interpreter.growth import growing_variables, shape_of
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results import refutation
 from conclave.semantics.results.limits import LimitKind, describe_bounds
-from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -107,8 +107,8 @@ class Findings:
         )
         remark = f"Steps {loop.start + 1} to {len(walk.edges)} can be repeated. The first time round, {growth}."
         trace = replace(found.trace, loop_start=None, remark=remark)
-        revised = self._revised(found, bound)
-        return replace(revised, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, trace=trace)
+        revised = self._revised(replace(found, trace=trace), bound)
+        return revised.as_unknown(Stop(Cause.HORIZON, reason))
 
     def _lacks_choices(self, loop: Loop, unrolled: Walk) -> bool:
         """Return whether the loop may be fair only because the range of a rule's parameter ends."""

@@ -14,7 +14,7 @@ from conclave.checking.verdicts.unknown import remedy_for
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted
@@ -51,13 +51,9 @@ def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
             return call_on_large_stack(lambda: look_beyond(result, names, counted, scouts))
     except GaveUp as problem:
         reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
-        verdicts = tuple(
-            replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
-            if v.property in names and v.outcome is Outcome.HOLDS
-            else v
-            for v in result.verdicts
-        )
-        return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
+        stop = Stop(problem.cause, reason)
+        result = withheld(result, stop, lambda verdict: verdict.property in names and verdict.outcome is Outcome.HOLDS)
+        return replace(result, interrupted=result.interrupted or limit.is_interrupted)
 
 
 def _check_counted(request: Request, result: Run, names: list[str], scouts: Scouts) -> Counted:
@@ -90,7 +86,8 @@ def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
     """Delete a certificate that the engine has just written, if a run beyond the horizon overturns its verdict."""
     for proved, final in zip(bounded.verdicts, result.verdicts, strict=True):
         path = proved.certificate
-        if path is None or final.certificate is not None:
+        is_untested = final.cause not in (None, Cause.HORIZON)  # the runs beyond the horizon did not finish
+        if path is None or final.certificate is not None or is_untested:
             continue
         if path.is_file() and not path.is_symlink():  # the user may have named a stream
             path.unlink()

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from random import Random
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
@@ -31,7 +32,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.absolute_counters import absolute_model, normalized_steps
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -160,7 +161,7 @@ def _judge_beyond(saved: SavedRun, model: Model, extensible: dict[str, int], tra
     found = judge(trace, saved.property)
     assert found.trace is not None
     extent = replace(found.extent, limits=(Limit(LimitKind.WITHIN, saved.beyond or "of the model"),))
-    verdict = replace(found, outcome=Outcome.UNKNOWN, trace=None, extent=extent)
+    verdict = replace(found, extent=extent).as_unknown(Stop(Cause.INCONCLUSIVE, found.reason), keeps_trace=False)
 
     with suppress(OutOfWork, ModelFault):
         stepper = Stepper(trace.model, Work(_PROOF_WORK), extensible)

@@ -11,7 +11,6 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 from math import perm
-from typing import Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
@@ -303,12 +302,10 @@ class _SizeSearch:
 
     def _unknown(self, result: Run, stop: Stop, exceeded: str = "") -> Run:
         """Replace the verdicts that depend on sizes by "unknown"."""
-        changes: dict[str, Any] = {"outcome": Outcome.UNKNOWN, "exceeded": exceeded, **stop._asdict()}
-
         verdicts = []
         for verdict in result.verdicts:
             if verdict.outcome is Outcome.UNKNOWN or self._may_grow(verdict.overflow):
-                verdict = replace(verdict, **changes, trace=None, position=None, overflow=None)
+                verdict = replace(verdict.as_unknown(stop, keeps_trace=False), exceeded=exceeded)
             verdicts.append(verdict)
         return self._with_violations(replace(result, verdicts=tuple(verdicts)))
 

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 
@@ -20,4 +20,4 @@ def without_starving_loops(result: Run) -> Run:
 def starved(verdict: Verdict) -> Verdict:
     """Return "unknown" for a verdict whose run starves a timeout."""
     reason = describe_starvation(verdict.trace) or "a timeout never expires in this run"
-    return replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.INCONCLUSIVE, reason=reason, vacuous=None)
+    return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason))

@@ -48,7 +48,7 @@ from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.last_tick import ends_at_last_tick
@@ -157,7 +157,7 @@ def _with_faults(runs: RunGraph, formula: Formula, valuation: Valuation) -> tupl
 
 def _unknown(verdict: Verdict, reason: str, trace: Trace) -> Verdict:
     position = trace.steps[-1].position if trace.steps else None
-    unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, vacuous=None)
+    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason))
     return replace(unknown, trace=trace, position=position)
 
 

@@ -304,7 +304,7 @@ def _provisional(verdict: Verdict) -> Verdict:
     """What holds up to the horizon is unknown until the check has ended: the runs beyond it come last."""
     if verdict.outcome is not Outcome.HOLDS or not verdict.horizon or verdict.has_witness:
         return verdict
-    return replace(verdict, outcome=Outcome.UNKNOWN, cause=_UNFINISHED.cause, reason=_UNFINISHED.reason, vacuous=None)
+    return verdict.as_unknown(_UNFINISHED)
 
 
 def _needs_no_flag(question: Question, fault: Fault) -> bool:

@@ -25,7 +25,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, SIMULATE
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 RECORDED_ENGINE_SECONDS = 120.0
 """Without ``seconds``, a recorded engine works alone for this long. It might never give up by itself."""
@@ -150,7 +150,7 @@ class _Decision:
         is_repeatable = engine != AUTO and deadline.remaining != 0 and not result.interrupted
         for verdict in result.verdicts:
             if is_unrefuted(verdict) and not is_repeatable:
-                self._take(replace(verdict, cause=Cause.TIME, reason=f"stopped early: {verdict.reason}"), names)
+                self._take(verdict.as_unknown(Stop(Cause.TIME, f"stopped early: {verdict.reason}")), names)
             else:
                 self._take(verdict, names)
 

@@ -1,13 +1,12 @@
 """Decides whether an engine's answer covers the question that was asked about a model."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 
 def find_gap(limits: Iterable[Limit], known: Sequence[Verdict] = ()) -> Limit | None:
@@ -49,7 +48,7 @@ def _withdraw_if_uncovered(verdict: Verdict, known: Sequence[Verdict]) -> Verdic
     runs = f"runs in which {gap.text}" if gap.is_horizon else gap.text
     reason = f"the proof covers only {runs}, and the model may have others; use --engine {EXPLORER}"
     cause = Cause.HORIZON if gap.is_horizon else Cause.INCONCLUSIVE
-    return replace(verdict, outcome=Outcome.UNKNOWN, cause=cause, reason=reason, vacuous=None, certificate=None)
+    return verdict.as_unknown(Stop(cause, reason))
 
 
 def _shows_that_sizes_suffice(verdict: Verdict) -> bool:

@@ -1,4 +1,10 @@
-"""The results of engines: verdicts with their scope and evidence, statistics, and costs."""
+"""The results of engines: verdicts with their scope and evidence, statistics, and costs.
+
+An engine answers a request with a ``Run``, which has one ``Verdict`` for each property; start reading there. It makes
+its verdicts with a ``VerdictBuilder``, so that all have the same scope. Both results are frozen: a later stage that
+revises one returns a copy. A stage that doubts an answer takes it back with ``Verdict.as_unknown`` and in no other way,
+so an unknown verdict always has a cause, and never the certificate or the vacuity of the answer that it replaces.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +66,13 @@ _SIGNS = {Outcome.HOLDS: "✓", Outcome.VIOLATED: "✗", Outcome.UNKNOWN: "?", O
 
 COST_KINDS = ("messages", "steps", "all messages", "all steps")
 """The quantities that can be counted: until agreement on a leader, or ("all") until a run ends."""
+
+
+class Stop(NamedTuple):
+    """Why an engine has no answer: the cause, and a sentence that also says how to continue."""
+
+    cause: Cause
+    reason: str
 
 
 @dataclass(frozen=True, repr=False)
@@ -166,6 +179,32 @@ class Verdict:
         """Whether more time or memory would change nothing. An unknown with a trace is due to the horizon."""
         return self.outcome is not Outcome.UNKNOWN or (self.trace is not None and not self.is_hint)
 
+    def as_unknown(self, stop: Stop, *, keeps_trace: bool = True) -> Verdict:
+        """Return this verdict as "unknown", for the reason in ``stop``.
+
+        It keeps what was asked and what was covered, and loses all that only an answer can have: the vacuity and the
+        certificate of a proof, the explanation of a violation, and the overflow of a model error.
+
+        keeps_trace: whether the trace shows why the question stays open. With a trace, an unknown ``is_final``.
+        """
+        unknown = replace(
+            self,
+            outcome=Outcome.UNKNOWN,
+            cause=stop.cause,
+            reason=stop.reason,
+            preamble="",
+            vacuous=None,
+            is_met_initially=False,
+            is_leaderless=False,
+            certificate=None,
+            why="",
+            false_parts=(),
+            overflow=None,
+        )
+        if keeps_trace:
+            return unknown
+        return replace(unknown, trace=None, position=None, beyond="", is_hint=False)
+
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert run.verdict(name)`` would otherwise always pass."""
         raise UsageError(f"{self!r} is neither true nor false: compare its outcome, or ask for the run's .violated")
@@ -187,20 +226,10 @@ def met_initially(verdict: Verdict, goal: object) -> Verdict:
     return replace(verdict, vacuous=f"{goal} is true in every initial state", is_met_initially=True)
 
 
-class Stop(NamedTuple):
-    """Why an engine has no answer: the cause, and a sentence that also says how to continue."""
-
-    cause: Cause
-    reason: str
-
-
 def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) -> Run:
     """Turn each verdict that is in doubt into "unknown"."""
-
-    def unknown(verdict: Verdict) -> Verdict:
-        return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
-
-    return replace(result, verdicts=tuple(unknown(one) if is_in_doubt(one) else one for one in result.verdicts))
+    verdicts = (verdict.as_unknown(stop) if is_in_doubt(verdict) else verdict for verdict in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts))
 
 
 SEARCH_ON = "add --exhaustive to search on"

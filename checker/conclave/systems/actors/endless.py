@@ -14,7 +14,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.merging import merge
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.growth import probe_growth
 from conclave.systems.actors.model import ActorSystem
@@ -48,9 +48,7 @@ def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -
         result = search(replace(request, deadline=deadline), EXPLORER)
 
     if growth:
-        stop: Any = {"cause": Cause.UNBOUNDED, "reason": growth}
-        verdicts = (replace(v, **stop) if v.cause in _CUT_SHORT else v for v in result.verdicts)
-        result = replace(result, verdicts=tuple(verdicts))
+        result = withheld(result, Stop(Cause.UNBOUNDED, growth), lambda verdict: verdict.cause in _CUT_SHORT)
     return replace(result, notes=(*result.notes, *notes))
 
 

@@ -327,7 +327,7 @@ class RunThenProve:
             name: live for name, live in self._verdicts.found.items() if name in own and _says_more(live, own[name])
         }
         for name in better:
-            own[name] = replace(own[name], outcome=Outcome.UNKNOWN, trace=None, cause=Cause.INCONCLUSIVE)
+            own[name] = own[name].as_unknown(Stop(Cause.INCONCLUSIVE, "a live run says more"), keeps_trace=False)
         result = merge(replace(searched, verdicts=tuple(own.values())), list(better.values()))
 
         verdicts = tuple(v if v.is_final else self._explained(v, result) for v in result.verdicts)
@@ -341,7 +341,7 @@ class RunThenProve:
         had_time = self._request.deadline.remaining != 0 and not result.interrupted
         if (found or self._refuted_by_search) and had_time and unknown.cause is Cause.TIME:
             stop = STOPPED_AT_ERROR if _has_model_error(result) else ALL_DECIDED
-            unknown = replace(unknown, **stop._asdict())
+            unknown = unknown.as_unknown(stop)
             if stop is ALL_DECIDED:
                 return unknown
 

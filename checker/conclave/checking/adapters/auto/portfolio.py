@@ -384,4 +384,4 @@ class Portfolio:
         stop = STOPPED_AT_ERROR if self._stop and self._has_model_error else self._stop
         if verdict.is_final or stop is None or verdict.cause is stop.cause is Cause.MEMORY or self._is_endless:
             return verdict
-        return replace(verdict, **stop._asdict())
+        return verdict.as_unknown(stop)

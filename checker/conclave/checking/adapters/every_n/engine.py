@@ -41,7 +41,7 @@ from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
 from conclave.semantics.results.scope_text import Extent, Method
-from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
     from conclave.engines.every_n.invariants.proof import Proof, ProofGap
@@ -303,7 +303,7 @@ def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict
 
     def refuted(verdict: Verdict) -> Verdict:
         problem = f"the proof failed its test: {verdict.property} is violated with n={violated[verdict.property]}"
-        return replace(verdict, outcome=Outcome.UNKNOWN, reason=f"{problem}. {BUG_NOTICE}")
+        return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, f"{problem}. {BUG_NOTICE}"))
 
     return [refuted(v) if v.property in violated else v for v in verdicts]
 

@@ -23,7 +23,7 @@ from conclave.language.timeouts.budget import (
 )
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 _NEEDS_TIMING = f"a proof for every n is about any timing, under which this is violated; use --engine {EXPLORER}"
 
@@ -53,7 +53,7 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
         if verdict.property in refuted:
             # A suite may skip what is unsupported, but never an invariant whose proof has failed.
             cause = Cause.UNSUPPORTED if verdict.property in temporal else Cause.INCONCLUSIVE
-            return replace(verdict, outcome=Outcome.UNKNOWN, cause=cause, reason=_NEEDS_TIMING, trace=None)
+            return verdict.as_unknown(Stop(cause, _NEEDS_TIMING), keeps_trace=False)
         return verdict
 
     parameters = {name: value for name, value in result.parameters.items() if name != EARLY_TIMEOUTS}

@@ -207,7 +207,7 @@ def _out_of_time(
     if result.depth is not None:
         searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
         so_far = f", no violation {searched} {plural(result.depth, 'step')}"
-    return replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
+    return verdict.as_unknown(Stop(Cause.TIME, f"{OutOfTime.after(request.deadline)}{so_far}"))
 
 
 def _state_properties(request: Request) -> tuple[Property, ...]:
@@ -558,7 +558,7 @@ def _given_errors(model: Model, verdict: Verdict, errors: Verdict | None, is_con
     if outcome is not Outcome.HOLDS:
         problem = "has" if outcome is Outcome.MODEL_ERROR else "may have"
         reason = f"the proof is about runs without a model error, and the model {problem} one"
-        return replace(verdict, outcome=Outcome.UNKNOWN, reason=reason, certificate=None)
+        return verdict.as_unknown(Stop(verdict.cause or Cause.INCONCLUSIVE, reason))
 
     if errors is not None and not {*errors.limits} <= {*verdict.limits}:
         return verdict

@@ -1,0 +1,74 @@
+"""What a verdict keeps when it is taken back, and that one method alone takes it back."""
+
+import ast
+from dataclasses import fields, replace
+from pathlib import Path
+
+import pytest
+
+import conclave
+from conclave.base.deadline import Cause
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict
+
+pytestmark = pytest.mark.quick
+
+PACKAGE = Path(conclave.__file__).parent
+STOP = Stop(Cause.TIME, "out of time")
+
+OF_THE_STOP = {"outcome", "cause", "reason"}
+OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
+OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
+OF_AN_UNKNOWN = {"exceeded", "failed_proof"}
+OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
+LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
+
+
+def full_verdict(outcome: Outcome) -> Verdict:
+    """Return a verdict in which each field has a value of its own."""
+    values = {field.name: object() for field in fields(Verdict)}
+    return Verdict(**values | {"outcome": outcome})
+
+
+def test_each_field_of_a_verdict_is_either_kept_or_lost() -> None:
+    known = OF_THE_STOP | OF_THE_QUESTION | OF_THE_WORK | OF_AN_UNKNOWN | OF_THE_TRACE | LOST
+    assert {field.name for field in fields(Verdict)} == known
+
+
+@pytest.mark.parametrize("outcome", Outcome)
+@pytest.mark.parametrize(("keeps_trace", "lost"), [(True, LOST), (False, LOST | OF_THE_TRACE)])
+def test_an_unknown_loses_the_answer_and_keeps_the_rest(outcome: Outcome, keeps_trace: bool, lost: set[str]) -> None:
+    verdict = full_verdict(outcome)
+    defaults = {field.name: field.default for field in fields(Verdict) if field.name in lost}
+    expected = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.TIME, reason="out of time", **defaults)
+    unknown = verdict.as_unknown(STOP, keeps_trace=keeps_trace)
+    assert vars(unknown) == vars(expected)
+    assert unknown.qualifier == ""
+
+
+def made_unknown_by_hand(source: str) -> list[str]:
+    """Return the objects that ``replace`` gives a cause or the outcome "unknown"."""
+    calls = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call))
+    copies = (call for call in calls if ast.unparse(call.func) in ("replace", "dataclasses.replace"))
+    signs = ("outcome=Outcome.UNKNOWN", "cause=", "**stop")
+    return [
+        ast.unparse(call.args[0])
+        for call in copies
+        if any(ast.unparse(keyword).startswith(signs) for keyword in call.keywords)
+    ]
+
+
+@pytest.mark.parametrize("changes", ["outcome=Outcome.UNKNOWN", "reason='', cause=Cause.TIME", "**stop._asdict()"])
+def test_a_verdict_that_is_made_unknown_by_hand_is_seen(changes: str) -> None:
+    assert made_unknown_by_hand(f"unknown = replace(verdict, {changes})") == ["verdict"]
+
+
+def test_no_verdict_is_made_unknown_by_hand() -> None:
+    sources = {str(path.relative_to(PACKAGE)): path.read_text() for path in PACKAGE.glob("**/*.py")}
+    suspects = {file: text for file, text in sources.items() if "semantics.results.verdict" in text}
+    found = {(file, name) for file, text in suspects.items() for name in made_unknown_by_hand(text)}
+    symbolic_results = {
+        ("checking/adapters/symbolic/engine.py", "by_ends"),
+        ("engines/smt/symbolic_engines.py", "result"),
+    }
+    assert found == symbolic_results
+    assert [file for file, text in suspects.items() if '"outcome": Outcome.UNKNOWN' in text] == []
