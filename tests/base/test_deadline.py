@@ -23,6 +23,19 @@ def test_without_a_deadline_work_continues() -> None:
         check_deadlines()
 
 
+def test_a_poll_runs_the_scheduler_and_a_reading_does_not() -> None:
+    def cancel() -> None:
+        deadline.is_cancelled = True
+
+    deadline = Deadline(run_scheduler=cancel)
+    with time_limit(deadline), interruptible(deadline):
+        assert deadline.remaining is None
+        assert not deadline.is_cancelled
+        with pytest.raises(GaveUp):
+            check_deadlines()
+    assert deadline.remaining == 0
+
+
 @pytest.mark.parametrize(("outer", "inner"), [(0.0, None), (None, 0.0), (0.0, 100.0)])
 def test_nested_work_has_both_deadlines(outer: float | None, inner: float | None) -> None:
     with (

@@ -111,7 +111,7 @@ def test_a_fork_waits_for_a_thread_that_holds_a_lock(start):
     is_awaited = threading.Event()
     lock.acquire()
     start(lambda: (is_awaited.wait(), lock.release()))
-    with deadline_scope(Deadline(is_needless=is_awaited.set)):
+    with deadline_scope(Deadline(run_scheduler=is_awaited.set)):
         worker = Worker("copy", lambda channel: channel.send(lock.locked()))
     is_awaited.set()
     assert worker.receive() is False

@@ -1,7 +1,11 @@
 """Deadlines and cooperative cancellation. Callers set deadlines, which nest, and long loops poll them.
 
+Reading a deadline changes nothing. Polling it, with ``check_deadlines`` or ``check_time``, also runs its scheduler:
+engines that race have no thread to give them turns, so they get them whenever the work in this process polls. A long
+loop that reads ``remaining`` instead, so as to end without an exception, must call ``run_scheduler`` itself.
+
 The first Ctrl-C is only recorded and raised at the next poll, because an exception raised in a finalizer would be lost.
-A second Ctrl-C raises at once.
+A second Ctrl-C raises at once. ``time_limit`` interrupts work that does not poll.
 """
 
 from __future__ import annotations
@@ -69,6 +73,10 @@ _MAX_SECONDS = 1e9
 """Longer limits count as no limit, since timers cannot represent them."""
 
 
+def _no_scheduler() -> None:
+    """Work that has no other work beside it gives no turns."""
+
+
 @dataclass
 class Deadline:
     """A time limit of ``seconds`` from its creation, or None for no limit. It can also be interrupted."""
@@ -79,9 +87,11 @@ class Deadline:
     is_reported: bool = False
     """Whether the interrupt has been raised."""
     is_needless: Callable[[], bool] = bool
-    """Asked at each poll. While the result is true, the time is over."""
+    """While the result is true, the time is over. Each reading asks it, so it must have no side effects."""
     is_cancelled: bool = False
     """Set this, from any thread, if the result is not needed any more: it ends the time at once."""
+    run_scheduler: Callable[[], None] = _no_scheduler
+    """Attends to the workers beside this work: takes their answers, and resumes, pauses or stops them."""
 
     def __post_init__(self) -> None:
         if self.seconds is None:
@@ -110,10 +120,11 @@ class Deadline:
         self.started += time.perf_counter() - paused_at
 
     def check_time(self) -> None:
-        """Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
+        """Run the scheduler. Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
         if self.is_interrupted:
             self.is_reported = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
+        self.run_scheduler()
         if self.is_cancelled or self.is_needless() or (self.seconds is not None and self.elapsed > self.seconds):
             raise OutOfTime.after(self)
 

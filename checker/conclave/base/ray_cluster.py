@@ -66,6 +66,7 @@ class RayCluster:
         started = time.monotonic()
         has_notified = False
         while not self.ray.wait(calls, num_returns=1, timeout=POLL_SECONDS)[0]:
+            deadline.run_scheduler()
             if deadline.remaining == 0:
                 raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
             if not has_notified and time.monotonic() - started > _NOTICE_SECONDS:

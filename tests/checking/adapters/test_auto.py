@@ -102,6 +102,7 @@ class Patient(ExplorerEngine):
     def check(self, request: Request) -> Run:
         while request.deadline.remaining != 0 and request.deadline.elapsed < 100:
             time.sleep(0.01)
+            request.deadline.run_scheduler()
         return all_unknown(request, "explorer", Stop(Cause.TIME, "out of time"))
 
 
@@ -122,6 +123,7 @@ class Swift(ExplorerEngine):
         assert request.on_progress is not None
         request.on_progress(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
         time.sleep(0.3)
+        request.deadline.run_scheduler()
         reason = "stopped" if request.deadline.remaining == 0 else "goes on"
         return all_unknown(request, "explorer", Stop(Cause.TIME, reason))
 

@@ -338,6 +338,7 @@ def _run_in_slices(
         optimizer.poll(now - started)
         if request.on_progress is not None:
             request.on_progress(progress)
+        request.deadline.run_scheduler()
 
         slice_start = time.perf_counter()
         has_too_many_states = request.max_states is not None and search.states > request.max_states

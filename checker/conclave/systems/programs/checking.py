@@ -183,7 +183,7 @@ class RunThenProve:
 
     def _search(self, search: Search) -> Run:
         request = self._request
-        deadline = replace(request.deadline, is_needless=self._is_search_needless)
+        deadline = replace(request.deadline, is_needless=self._is_search_needless, run_scheduler=self._run_scheduler)
         watched = replace(request, deadline=deadline, on_progress=self._on_progress, on_partial_result=None)
         try:
             return search_alone(watched, search)
@@ -204,9 +204,12 @@ class RunThenProve:
         is_in_reach = any(len(finding.choices) <= _MAX_SEARCHABLE_LENGTH for finding in self._runs.findings)
         return is_in_reach and not self._has_search_had(turns)
 
-    def _is_search_needless(self) -> bool:
+    def _run_scheduler(self) -> None:
+        """Keep the turns going while the search does not report, as when it binds the model."""
         if threading.get_ident() == self._thread and self._request.deadline.elapsed >= self._next_poll:
-            self._give_turns()  # the search does not report while it binds the model
+            self._give_turns()
+
+    def _is_search_needless(self) -> bool:
         if isinstance(self._runs.problem, WorkerFailed):
             return True
 

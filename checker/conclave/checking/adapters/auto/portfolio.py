@@ -70,7 +70,12 @@ def entrants_for(request: Request) -> list[Entrant]:
 class Portfolio:
     def __init__(self, request: Request) -> None:
         self._request = request
-        self._deadline = Deadline(request.deadline.seconds, request.deadline.started, is_needless=self._poll)
+        self._deadline = Deadline(
+            request.deadline.seconds,
+            request.deadline.started,
+            is_needless=self._is_search_needless,
+            run_scheduler=self._run_scheduler,
+        )
         self._race = Race(request.selection.names, (), request.deadline.seconds)
         self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())
@@ -184,6 +189,7 @@ class Portfolio:
             except GaveUp:  # the explorer notices that itself, and says how far it came
                 return
             self._step()
+            self._request.deadline.run_scheduler()
             self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
 
     def _go_on_with_endless_states(self, result: Run) -> Run:
@@ -224,10 +230,14 @@ class Portfolio:
             except OSError as problem:
                 self._retire(entrant, f"its process could not start: {problem.strerror}")
 
-    def _poll(self) -> bool:
-        """Keep the turns going while the explorer does not report, and return whether its time is over."""
+    def _run_scheduler(self) -> None:
+        """Keep the turns going while the explorer does not report: those of the engines, and those of the caller."""
         if self._deadline.elapsed >= self._next_poll and threading.get_ident() == self._thread:
             self._step()
+        self._request.deadline.run_scheduler()
+
+    def _is_search_needless(self) -> bool:
+        """Answer for copies of the explorer's deadline, too, whose own ``is_cancelled`` nobody sets."""
         outer = self._request.deadline
         return self._deadline.is_cancelled or outer.is_cancelled or outer.is_needless()
 
