@@ -14,7 +14,7 @@ from conclave.checking.loading.find_model import find_model
 from conclave.engines.every_n.translation.operators import special_method
 from conclave.engines.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.traces.widened_model import _arguments_of_within
 from conclave.systems.actors.line_tracer import lines_of, user_functions
 from conclave.systems.actors.predicates import truth_of
@@ -252,7 +252,7 @@ def test_a_warning_is_no_state_of_a_program(tmp_path):
                     time.sleep(1)
     """
     path = write(tmp_path, text)
-    behavior = subject_of(find_model(path)(n=1)).for_search()._tables.behavior
+    behavior = Rebinder.of(find_model(path)(n=1)).for_search()._tables.behavior
     local = list(behavior.states.values())[-1]
     with warnings.catch_warnings():  # counts as a change of the filters
         assert behavior.key(behavior.replay(local)) == local.key

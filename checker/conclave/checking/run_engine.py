@@ -26,8 +26,8 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.expansion import is_timed
+from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
@@ -69,7 +69,7 @@ def _check_up_to_horizon(request: Request, name: str, scouts: Scouts) -> Run:
         result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
 
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
-    result = subject_of(result.model).explain_growth(result)
+    result = Checker.of(result.model).explain_growth(result)
     return _add_hints(request, result)
 
 
@@ -160,7 +160,7 @@ def dispatch(request: Request, name: str) -> Run:
     _ = request.selection  # a model that is refined brings its sizes along
     if not request.finds_sizes:
         return engines()[name].check(request)
-    return subject_of(request.model).check(request, name, check_with_open_sizes)
+    return Checker.of(request.model).check(request, name, check_with_open_sizes)
 
 
 def check_with_open_sizes(request: Request, name: str) -> Run:

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.formulas.formula import is_ctl
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -26,7 +26,7 @@ def refutations(request: Request, names: Collection[str], violations: Iterable[V
     """Return a verdict for each of the named LTL properties that the run of one of the violations refutes, too."""
     # A run beyond a bound needs a proof of its own, and one of every-n has another number of nodes.
     known = [verdict for verdict in violations if not verdict.beyond and verdict.engine != EVERY_N]
-    if not known or not subject_of(request.model).has_editable_rules:
+    if not known or not Traits.of(request.model).has_editable_rules:
         return []
 
     linear = [prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)]

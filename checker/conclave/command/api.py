@@ -170,7 +170,7 @@ def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> 
         unload_edited()
         return model, find_model(model)
     if isinstance(model, type) and issubclass(model, Actor):
-        from conclave.systems.actors.build import model_class
+        from conclave.systems.programs.build import model_class
 
         return model.__name__, model_class(model)
 
@@ -204,7 +204,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     """
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
-    from conclave.semantics.requests.subject import subject_of
+    from conclave.semantics.interpreter.subject import Traits
 
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
@@ -212,7 +212,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
     limits = {"seconds": _EXPLORE_SECONDS, **{key: value for key, value in asked.items() if key not in parameters}}
     given = {key: bound.parameters[key] for key in cls.declared_parameters}
-    if not subject_of(bound).has_timeline:  # programs are bound anew, and get their sizes then
+    if not Traits.of(bound).has_timeline:  # programs are bound anew, and get their sizes then
         bound = fit_sizes(bound)
     return standalone_page(name, bound, lambda names: check(cls, properties=names, **limits, **given))
 
@@ -230,11 +230,11 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.command.reports.assertion import failure_text
-    from conclave.semantics.requests.subject import subject_of
+    from conclave.semantics.interpreter.subject import Traits
 
     result = check(model, properties=properties, **asked)
     skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
-    if subject_of(result.model).machine_version is not None:
+    if Traits.of(result.model).machine_version is not None:
         skipped += [f"{v.property} holds, but vacuously: {v.vacuous}" for v in result.verdicts if v.is_leaderless]
     if skipped or not result.holds:
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))

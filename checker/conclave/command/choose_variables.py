@@ -8,8 +8,9 @@ from typing import TypeVar
 from conclave.base.errors import UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Bound, Run, Verdict
+from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.variable_choice import VariableChoice, names_in_path
 
 Traced = TypeVar("Traced", Verdict, Bound)
@@ -25,7 +26,7 @@ def parse_choice(args: argparse.Namespace, model: Model) -> VariableChoice:
     choice = VariableChoice(_names("--show", args.show), _names("--hide", args.hide))
     if both := choice.shown & choice.hidden:
         raise UsageError(f"both --show and --hide name {min(both)}: take it out of one")
-    if not subject_of(model).holds_objects:
+    if not Traits.of(model).holds_objects:
         if networks := (choice.shown | choice.hidden) & model.networks.keys():
             raise UsageError(f"{min(networks)} is a network, whose messages are always shown: name variables only")
         _check_names(choice, [name for name in model.variables if name not in model.networks], type(model).__name__)
@@ -35,8 +36,8 @@ def parse_choice(args: argparse.Namespace, model: Model) -> VariableChoice:
 def check_attributes(choice: VariableChoice, result: Run) -> None:
     """Raise ``UsageError`` for a name that no trace has. Actors and programs do not declare their variables."""
     traces = [verdict.trace for verdict in result.verdicts if verdict.trace is not None]
-    if choice and traces and subject_of(result.model).holds_objects:
-        paths = {path for trace in traces for path in subject_of(trace.model).variables_in(trace)}
+    if choice and traces and Traits.of(result.model).holds_objects:
+        paths = {path for trace in traces for path in StateWording.of(trace.model).variables_in(trace)}
         _check_names(choice, sorted({name for path in paths for name in names_in_path(path)}), "the run")
 
 

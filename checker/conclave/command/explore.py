@@ -36,9 +36,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.reports.live.server import serve
     from conclave.command.reports.live.session import ExplorerSession
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.semantics.interpreter.rebinder import Rebinder
+    from conclave.semantics.interpreter.subject import Traits
     from conclave.semantics.requests.property_selection import state_properties
     from conclave.semantics.requests.request import Request
-    from conclave.semantics.requests.subject import subject_of
     from conclave.semantics.results.election_properties import unclaimed_properties
     from conclave.semantics.results.verdict import Run
 
@@ -57,7 +58,7 @@ def run(args: argparse.Namespace) -> int:
         return EXIT_OK
 
     def check() -> Run:
-        deadline = Deadline(_PROGRAM_CHECK_SECONDS if subject_of(bound).has_timeline else None)
+        deadline = Deadline(_PROGRAM_CHECK_SECONDS if Traits.of(bound).has_timeline else None)
         return simplify_traces(run_engine(Request(instantiate(model, values), args.model, deadline=deadline)))
 
     unclaimed = unclaimed_properties(model)
@@ -67,7 +68,7 @@ def run(args: argparse.Namespace) -> int:
 
     try:
         serve(
-            ExplorerSession(subject_of(bound).for_single_runs(fit_sizes), properties, check),
+            ExplorerSession(Rebinder.of(bound).for_single_runs(fit_sizes), properties, check),
             title=title,
             summary=summary,
             port=args.port,

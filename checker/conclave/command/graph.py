@@ -36,7 +36,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_picture, write_file, write_picture
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.semantics.requests.subject import subject_of
+    from conclave.semantics.interpreter.rebinder import Rebinder
 
     suffix = Path(args.output).suffix
     pictures = dict.fromkeys((".svg", ".png"), small_graph_svg)
@@ -49,7 +49,7 @@ def run(args: argparse.Namespace) -> int:
     model = find_model(args.model)
     bound = instantiate(model, parse_parameters(model, args.parameters))
     title = title_of(args.model, bound)
-    graph = reachable_graph(subject_of(bound).for_single_runs(fit_sizes), title, args.most)
+    graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:
         graph = fold_graph(graph)
 

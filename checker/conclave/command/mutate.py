@@ -36,10 +36,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.regression.suites.model_suites import smallest_first, suites_for
     from conclave.regression.suites.suite import find_suite, read_suite
-    from conclave.semantics.requests.subject import subject_class
+    from conclave.semantics.interpreter.subject import Traits
 
     model = find_model(args.model)
-    if not subject_class(model).has_editable_rules:
+    if not Traits.of_class(model).has_editable_rules:
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
 
     parse_parameters(model, args.parameters)  # raises if one is invalid; the workers get them as text

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 from importlib import import_module
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from conclave.command.api import assert_holds, check, check_faults, conformance, explore, replay
+from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
 from conclave.language.coordination import Coordination
@@ -97,7 +98,17 @@ def _candidate_states(model: Model, values: Sequence[InitialValues]) -> Iterator
     return candidate_states(model, values)
 
 
+def _models_of_actors(classes: Sequence[type]) -> list[type[Model]]:
+    actors: list[Any] = [cls for cls in classes if issubclass(cls, Actor)]
+    if not actors:
+        return []
+    from conclave.systems.programs.build import models_of
+
+    return models_of(tuple(dict.fromkeys(actors)))
+
+
 INITIAL_FILTERS.append(_candidate_states)  # here, since the language cannot import the compiler
+MODEL_BUILDERS.append(_models_of_actors)  # nor can the loader of models import actors
 
 __all__ = [
     "AF",

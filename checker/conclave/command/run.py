@@ -31,9 +31,9 @@ from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.semantics.requests.request import Option, Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -133,7 +133,7 @@ def run(args: argparse.Namespace) -> int:
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
     choice = parse_choice(args, bound)
-    debugger = subject_of(bound).debugger() if args.debug else None
+    debugger = Replayer.of(bound).debugger() if args.debug else None
 
     # Loading the kernels may mean compiling them, which does not count against --seconds.
     with deadline.paused():

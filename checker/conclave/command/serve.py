@@ -37,14 +37,17 @@ def run(args: argparse.Namespace) -> int:
     import asyncio
     import logging
 
-    from conclave.base.errors import ConclaveError
+    from conclave.base.errors import ConclaveError, UsageError
     from conclave.checking.loading.find_model import find_model
     from conclave.language.parameter_text import parse_parameters
-    from conclave.semantics.requests.subject import subject_class
+    from conclave.systems.actors.binding import origin_of
+    from conclave.systems.actors.model import ActorSystem
     from conclave.systems.actors.serve import serve
 
     model = find_model(args.model)
-    actor_class: Any = subject_class(model).served_class(model, args.model)
+    if not issubclass(model, ActorSystem):
+        raise UsageError(f"{args.model} is a model, which can only be checked: write an Actor (conclave help actors)")
+    actor_class: Any = origin_of(model).actor_class
     given = {arg.partition("=")[0].strip() for arg in args.parameters}
     values = {name: value for name, value in parse_parameters(model, args.parameters).items() if name in given}
 

@@ -18,12 +18,13 @@ from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import state_properties, temporal_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_length, printable
 
@@ -92,7 +93,7 @@ def _outage_text(result: Run, diagram: bool) -> str:
     trace = result.outage.trace() if result.outage else None
     if trace is None or any(verdict.trace is trace for verdict in result.verdicts):
         return ""
-    timeline = subject_of(trace.model).timeline(trace, True)
+    timeline = Narrator.of(trace.model).timeline(trace, True)
     assert timeline is not None
     return f"the longest time without a leader: {result.outage}{PARAGRAPH}{_format_timeline(timeline, True, diagram)}"
 
@@ -221,13 +222,13 @@ def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:
 
 def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
-    if timeline := subject_of(trace.model).timeline(trace, everything):
+    if timeline := Narrator.of(trace.model).timeline(trace, everything):
         return _format_timeline(timeline, everything, diagram)
 
     has_text = _explains_itself(verdict.property, trace.model)
     views = []
     folded = frozenset[int]()
-    holds_objects = subject_of(trace.model).holds_objects
+    holds_objects = Traits.of(trace.model).holds_objects
     if holds_objects and not everything and not trace.choice.shown:
         from conclave.command.reports.flow import message_flow, routine_steps
 

@@ -12,7 +12,7 @@ import pytest
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.command.reports.live import session as sessions
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from tests.systems.programs.test_timeline import SAMPLES
 
 INTERNAL = re.compile(r"on_(start|message|segment|time)|tick|stopwatch|timer\[|actor\[|_left|\(i=|apart")
@@ -26,7 +26,7 @@ INTERNAL = re.compile(r"on_(start|message|segment|time)|tick|stopwatch|timer\[|a
 def test_each_step_of_a_random_walk_is_one_line_in_the_programs_terms(name, faults, monkeypatch):
     monkeypatch.setattr(sessions, "_HINT_SECONDS", 0)
     model = find_model(f"{SAMPLES}:{name}")(n=2, **dict.fromkeys(faults.split(), 1))
-    session = sessions.ExplorerSession(subject_of(model).for_single_runs(fit_sizes))
+    session = sessions.ExplorerSession(Rebinder.of(model).for_single_runs(fit_sizes))
     random = Random(faults)
     steps = []
     while len(steps) < 20 and (enabled := session.handle("next", {"steps": steps})["possible"]):

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from conclave.checking.loading.find_model import find_model
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.growth import describe_growth
 
 CHECK = """
@@ -44,7 +44,7 @@ def growth(folder, clock, change):
     """Return what grows in the first steps of a node, as the search represents them."""
     (folder / "script.py").write_text(SCRIPT.format(clock=clock, change=change))
     (folder / "node.py").write_text(CHECK)
-    model = subject_of(find_model(str(folder / "node.py"))(n=1, last_tick=40)).for_search()
+    model = Rebinder.of(find_model(str(folder / "node.py"))(n=1, last_tick=40)).for_search()
     behavior = model._tables.behavior
     local = max((one for one in behavior.states.values() if one.me == 0), key=lambda one: one.depth)
     return describe_growth(behavior, local, is_certain=False)
@@ -77,6 +77,6 @@ def test_the_version_that_a_store_counts_is_not_named_by_its_field(tmp_path):
         "    time.sleep(1)\n"
     )
     (tmp_path / "node.py").write_text(CHECK)
-    behavior = subject_of(find_model(str(tmp_path / "node.py"))(n=1)).for_search()._tables.behavior
+    behavior = Rebinder.of(find_model(str(tmp_path / "node.py"))(n=1)).for_search()._tables.behavior
     local = max((one for one in behavior.states.values() if one.me == 1), key=lambda one: one.depth)
     assert describe_growth(behavior, local, is_certain=False).startswith("a counter of KubernetesServer")

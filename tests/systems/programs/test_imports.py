@@ -17,7 +17,7 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.systems.programs.loading import kernel, library
@@ -42,7 +42,7 @@ class Jobs:
     def __init__(self, directory):
         self.directory = directory
         (directory / "node.py").write_text(NODE)
-        self.behavior = subject_of(find_model(str(directory / "node.py"))(n=1)).for_search()._tables.behavior
+        self.behavior = Rebinder.of(find_model(str(directory / "node.py"))(n=1)).for_search()._tables.behavior
         self.modules = self.behavior.modules
         self.count = 0
 

@@ -7,7 +7,7 @@ import pytest
 from conclave import check
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import UsageError
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.programs.live.behavior import LiveBehavior
@@ -170,7 +170,7 @@ def test_each_process_has_the_proxies_of_its_own_environment(tmp_path):
 def test_a_connection_that_hangs_is_no_thread_to_preempt(tmp_path):
     path = program(tmp_path, generated(Random(0)))
     run = check(path, n=1, partitions=1, losses=1, engine="simulate", options={"runs": 15, "steps": 30})
-    assert "preemptions" in subject_of(run.model).idle_faults()
+    assert "preemptions" in Advisor.of(run.model).idle_faults()
 
 
 def test_brief_runs_follow_the_sweep_only_if_they_are_asked_for(tmp_path):

@@ -11,7 +11,7 @@ from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.errors import ModelMistake
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.results.verdict import Outcome
 from conclave.systems.actors import endless
 from conclave.systems.actors.binding import rebind
@@ -113,7 +113,7 @@ def live_runs(model, seed, count):
 def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
     model_class = find_model(str(program(tmp_path, body)))
-    searched = fit_sizes(subject_of(model_class(n=2, **faults)).for_search())
+    searched = fit_sizes(Rebinder.of(model_class(n=2, **faults)).for_search())
     interpreter = Interpreter(searched)
 
     with without_collector():

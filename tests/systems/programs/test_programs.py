@@ -13,7 +13,7 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.results.verdict import Outcome
 from conclave.systems.actors.process import ActorEvent, EventKind
 from conclave.systems.actors.sandbox import Retuned, without_collector
@@ -33,7 +33,7 @@ def write_program(directory, main, top="", members=""):
 
 
 def behavior_of(path, **parameters):
-    return subject_of(find_model(str(path))(**parameters)).for_search()._tables.behavior
+    return Rebinder.of(find_model(str(path))(**parameters)).for_search()._tables.behavior
 
 
 def results_of(behavior):

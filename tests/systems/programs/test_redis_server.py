@@ -20,7 +20,7 @@ import pytest
 from conclave import RedisServer, check
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.growth import probe_growth
 
 pytestmark = pytest.mark.usefixtures("short_audit")
@@ -188,5 +188,5 @@ def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
 def test_a_counter_in_redis_that_grows_is_named():
     model = find_model(f"{Path(__file__).parent}/samples/redis_clients.py:Counting")()
     assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(
-        subject_of(model).for_search()._tables.behavior
+        Rebinder.of(model).for_search()._tables.behavior
     )

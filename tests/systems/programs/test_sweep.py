@@ -13,8 +13,8 @@ from conclave.base.deadline import Deadline, OutOfTime
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.verdict import Outcome
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
@@ -203,7 +203,7 @@ def test_the_warm_up_of_a_search_meets_what_only_a_fault_of_a_link_leads_to(tmp_
             time.sleep(0.25)
     """
     model = find_model(str(program(tmp_path, body)))(n=1, **{fault: 1})
-    assert subject_of(model).for_search()._constants.world.tick == 250
+    assert Rebinder.of(model).for_search()._constants.world.tick == 250
 
 
 def test_a_lease_that_ends_between_two_events_counts_from_its_end(tmp_path):

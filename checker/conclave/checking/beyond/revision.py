@@ -11,8 +11,8 @@ from conclave.checking.beyond.errands import census_of
 from conclave.checking.beyond.scout import Scouts
 from conclave.checking.beyond.sending import report_on_copy, send_on_walks
 from conclave.checking.verdicts.unknown import remedy_for
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
@@ -30,7 +30,7 @@ def revise_beyond_horizon(request: Request, result: Run, scouts: Scouts | None =
 
 def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
     """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
-    if request.is_bounded or not subject_of(result.model).has_editable_rules:
+    if request.is_bounded or not Traits.of(result.model).has_editable_rules:
         return result
     names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
     temporal = {prop.name for prop, _ in request.selection.temporal}

@@ -15,9 +15,9 @@ from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ _RETURN_SECONDS = 1.0
 def send_ahead(scouts: Scouts, request: Request) -> Request:
     """Return the request for the search, whose progress may correct the guess."""
     model = request.model
-    if request.is_bounded or not scouts.are_available or not subject_of(model).has_editable_rules:
+    if request.is_bounded or not scouts.are_available or not Traits.of(model).has_editable_rules:
         return request
 
     is_cut = has_within(model)

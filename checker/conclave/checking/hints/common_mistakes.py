@@ -34,7 +34,8 @@ from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.semantics.frontend.source import assignment_at, covers_line
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -63,11 +64,11 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
         if isinstance(model, Crashes) and describe_faults(model) == NO_FAULTS:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
-        remedy = subject_of(model).idle_remedy(remedy)
+        remedy = Advisor.of(model).idle_remedy(remedy)
         problem = f"the model has only one state: {cause}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
 
-    advice = subject_of(model).leaderless_advice()
+    advice = Advisor.of(model).leaderless_advice()
     if advice is None or not _nobody_leads(exploration):
         return result
     if search.states > 1 and any(map(ends_at_last_tick, result.verdicts)):
@@ -76,7 +77,7 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
     elif search.states > 1:
         warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, advice.remedy, advice.position))
 
-    reason = "; ".join(filter(None, (_NOBODY_LEADS, subject_of(model).leaderless_cause())))
+    reason = "; ".join(filter(None, (_NOBODY_LEADS, Advisor.of(model).leaderless_cause())))
     is_of_leaders = any(prop.function is election.uniqueness for prop in exploration.properties)
     verdicts = (
         replace(verdict, vacuous=reason, is_leaderless=True)
@@ -265,7 +266,7 @@ class _Number(NamedTuple):
 
 def out_of_range_hint(trace: Trace) -> str:
     """Return advice for a trace whose last step assigns a number that does not fit; otherwise an empty string."""
-    if not trace.steps or not subject_of(trace.model).has_editable_rules:
+    if not trace.steps or not Traits.of(trace.model).has_editable_rules:
         return ""
     error = trace.steps[-1].fault
     if not isinstance(error, OutOfRange) or error.position is None:

@@ -21,7 +21,8 @@ from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
 from conclave.language.party import party_argument
 from conclave.language.timeouts.budget import EarlyTimeouts
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.verdict import Run
 
 NO_EFFECT = "no effect"
@@ -51,13 +52,12 @@ def idle_parameters(result: Run) -> dict[str, str]:
     model = result.model
     declared = model.declared_parameters
     given = [name for name in model.__given__ if name in declared and model.parameters[name] != declared[name].default]
-    subject = subject_of(model)
-    if subject.has_editable_rules:
+    if Traits.of(model).has_editable_rules:
         source = _Source(type(model))
         reasons = {name: next(_reasons(model, name, source), "") for name in given}
     else:
         is_complete = result.figures is not None and result.figures.complete
-        reasons = subject.idle_faults() if is_complete and not subject.has_live_runs else {}
+        reasons = Advisor.of(model).idle_faults() if is_complete and not Traits.of(model).has_live_runs else {}
         if not model.parameters["crashes"] and not _has_party_crashes(model):
             reasons["restarts"] = "no process crashes without crashes="
     return {name: reasons[name] for name in given if reasons.get(name)}

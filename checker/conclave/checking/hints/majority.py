@@ -7,8 +7,8 @@ from typing import Any
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.language.election import Election
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -34,7 +34,7 @@ def majority_hints(request: Request, result: Run, explore: Callable[[Request], R
     model = result.model
     if not isinstance(model, Election) or type(model).can_elect is not Election.can_elect:
         return []
-    if type(model).__module__.startswith("conclave.") or not subject_of(model).has_editable_rules:
+    if type(model).__module__.startswith("conclave.") or not Traits.of(model).has_editable_rules:
         return []
 
     traces = {name: verdict.trace for name, verdict in result.violated.items() if name in _EXCUSED}

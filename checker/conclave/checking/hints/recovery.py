@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.specs.election import elected
@@ -22,7 +22,7 @@ def recovery_notes(result: Run) -> Iterator[str]:
     if verdict is None or not isinstance(model, Election):
         return
 
-    has_rules = subject_of(model).has_editable_rules
+    has_rules = Traits.of(model).has_editable_rules
     if verdict.outcome is Outcome.HOLDS and has_rules and takes_turns(model):
         reason = "leaders take turns"
         if type(model).leader_of is Election.leader_of:

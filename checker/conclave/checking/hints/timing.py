@@ -15,7 +15,7 @@ from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import bound_timers
 from conclave.semantics.frontend.source import source_of
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
@@ -27,7 +27,7 @@ _IN_TRANSIT = frozenset(("count", "between"))
 def with_timing_notes(result: Run) -> Run:
     """Add the timing that each *holds* of a user's model assumes, and how to end a loop that its timing allows."""
     model = result.model
-    if not subject_of(model).has_editable_rules:
+    if not Traits.of(model).has_editable_rules:
         return result
 
     if any(verdict.outcome is Outcome.HOLDS and not verdict.has_witness for verdict in result.verdicts):

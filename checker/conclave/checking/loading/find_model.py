@@ -27,10 +27,10 @@ from conclave.checking.loading.sibling_modules import (
     sibling_imports,
     unload_siblings,
 )
+from conclave.language.classes.declarations import MODEL_BUILDERS
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import abstractions_of
-from conclave.systems.actors.actor import Actor
 
 _sources: dict[str, dict[Path, bytes | None]] = {}
 """For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
@@ -123,27 +123,11 @@ def _models_by_name(module: ModuleType) -> dict[str, type[Model]]:
 
 
 def _models_in(module: ModuleType) -> list[type[Model]]:
-    """Return a module's actor systems and its public subclasses of ``Model`` that have a rule."""
-    return _actors_in(module) + [
-        value
-        for value in vars(module).values()
-        if inspect.isclass(value)
-        and issubclass(value, Model)
-        and value.__module__ == module.__name__
-        and value.rule_names
-        and not value.__name__.startswith("_")
-    ]
-
-
-def _actors_in(module: ModuleType) -> list[type[Model]]:
-    """Return the models of a module's actor classes, except for classes that only implement a party."""
-    classes: list[Any] = [v for v in vars(module).values() if inspect.isclass(v) and issubclass(v, Actor)]
-    classes = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
-    if not classes:
-        return []
-    from conclave.systems.actors.build import models_of
-
-    return models_of(tuple(dict.fromkeys(classes)))
+    """Return the models among a module's public classes: those built from actors, then those that have a rule."""
+    classes = [value for value in vars(module).values() if inspect.isclass(value)]
+    public = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
+    built = [model for build in MODEL_BUILDERS for model in build(public)]
+    return built + [cls for cls in public if issubclass(cls, Model) and cls.rule_names]
 
 
 def models_in_file(path: Path) -> list[type[Model]]:

@@ -20,7 +20,7 @@ from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.language.tables import NumberedType
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.replay import rule_signature, trace_step
 from conclave.semantics.traces.trace import DeferredChanges, Trace, TraceStep
 from conclave.semantics.traces.trace_text import step_name
@@ -180,7 +180,7 @@ class _Follower:
         model.load(self._state)
         if rule.counter is not None and getattr(model, rule.counter) == 0:
             return "the parameters allow no further fault of this kind"
-        if not subject_of(model).has_editable_rules:
+        if not Traits.of(model).has_editable_rules:
             if rule.timing is Timing.TICK:
                 return "a timeout expires earlier, or none is set"
             if rule.kind is RuleKind.FAULT:

@@ -29,12 +29,13 @@ from conclave.language.data.sizes import INFINITE_SIZE, Overflow, resized
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.absolute_counters import absolute_model, normalized_steps
 from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 
 _PROOF_WORK = 200_000
@@ -61,9 +62,8 @@ def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Rep
 
 def _replay(model: Model, saved: SavedRun, is_bounded: bool) -> Replayed:
     selection = select_properties(model, [saved.property])
-    subject = subject_of(model)
-    result = subject.replaying(saved.setup, partial(_within_bounds, saved))
-    if result.verdict is not None or not subject.has_editable_rules:
+    result = Replayer.of(model).replaying(saved.setup, partial(_within_bounds, saved))
+    if result.verdict is not None or not Traits.of(model).has_editable_rules:
         return result
 
     followed = result.followed
@@ -86,7 +86,7 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
         if overflow is None:
             result = _judged(followed, partial(judge, name=saved.property))
             if result.verdict is not None and result.verdict.trace is not None:
-                subject_of(model).confirm(result.verdict.trace)
+                Replayer.of(model).confirm(result.verdict.trace)
             return result
         if overflow.needed == INFINITE_SIZE:
             break
@@ -98,8 +98,7 @@ def _open_overflow(followed: Followed) -> Overflow | None:
     """Return the overflow that has ended a run. Actors also lack rules and choices until their tables have grown."""
     trace = followed.trace
     errors = [trace.fault]
-    subject = subject_of(trace.model)
-    if not subject.has_editable_rules and not subject.has_live_runs:
+    if not Traits.of(trace.model).has_editable_rules and not Traits.of(trace.model).has_live_runs:
         states = trace.states[-1 if trace.loop_start is None else trace.loop_start :]
         errors += [outcome.fault for state in states for outcome in Interpreter(trace.model).outcomes(state)]
     return next((error for error in errors if isinstance(error, Overflow) and error.size.is_open), None)

@@ -13,9 +13,10 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.parameter_text import parse_parameters, shown_parameters
 from conclave.language.rules import Timing
 from conclave.language.tables import NumberedType
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import TraceStep
 
 _FORMAT = "conclave run 1"
@@ -35,7 +36,7 @@ class SavedStep(NamedTuple):
 
 @dataclass(frozen=True)
 class SavedRun:
-    """``beyond`` is the bound that the run passes, if any. For ``setup``, see ``Subject.replay_setup``."""
+    """``beyond`` is the bound that the run passes, if any. For ``setup``, see ``Replayer.replay_setup``."""
 
     model: str
     parameters: dict[str, str]
@@ -66,7 +67,6 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
     if not has_absolute_counters(trace.model):
         trace = with_absolute_counters(trace)
     model = trace.model
-    subject = subject_of(model)
 
     # A default is named, too, if the model's ``where`` would replace it.
     names = [*shown_parameters(model), *parse_parameters(type(model), [])]
@@ -74,14 +74,14 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
     initial = {
         name: value_text(typ, value)
         for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True)
-        if model.initial_values[name].count > 1 or (subject.has_editable_rules and name not in model.networks)
+        if model.initial_values[name].count > 1 or (Traits.of(model).has_editable_rules and name not in model.networks)
     }
     return SavedRun(
         model=result.name,
         parameters=parameters,
         property=verdict.property,
         beyond=verdict.beyond,
-        setup=subject.replay_setup(),
+        setup=Replayer.of(model).replay_setup(),
         initial=initial,
         loop_start=trace.loop_start,
         steps=[_saved_step(step) for step in trace],

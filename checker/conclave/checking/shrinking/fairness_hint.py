@@ -3,7 +3,7 @@
 from conclave.checking.hints.timing import guard_reads_network
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -13,7 +13,7 @@ from conclave.semantics.traces.trace_text import join_with_and
 def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
     """Name the rules whose strong fairness ends a loop, unless a search finds that another run would fail then."""
     trace = verdict.trace
-    if trace is None or not subject_of(trace.model).has_editable_rules:
+    if trace is None or not Traits.of(trace.model).has_editable_rules:
         return ""
     strong = _starved_rules(trace)
     if not strong:

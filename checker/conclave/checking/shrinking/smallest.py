@@ -22,8 +22,8 @@ from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
 from conclave.checking.shrinking.timing_hints import describe_early_timeouts
 from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
@@ -37,7 +37,7 @@ _JUDGING_WORK = 30
 def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
     """Give a verdict a smaller counterexample. If it has a shortest one, find out which faults that does not need."""
     # The searches that find runs beyond the horizon, and live runs, shrink them themselves.
-    if verdict.beyond or subject_of(search.model).has_live_runs:
+    if verdict.beyond or Traits.of(search.model).has_live_runs:
         return verdict, Diagnosis()
 
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
@@ -89,7 +89,7 @@ def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> tuple[Verdic
 
     # Nothing has tested these verdicts beyond a horizon, or by live runs.
     certain = [variant.describe_faults() for variant, found in holding if not found.limits]
-    if not certain or not subject_of(trace.model).has_compiled_steps:
+    if not certain or not Traits.of(trace.model).has_compiled_steps:
         return verdict, ""
     return verdict, f"The property holds {', and '.join(certain)}."
 

@@ -7,7 +7,7 @@ from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.rules import Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -31,7 +31,7 @@ def describe_early_timeouts(verdict: Verdict, search: VariantSearch) -> str:
 def describe_late_steps(verdict: Verdict) -> str:
     """Name the user's steps that wait in the loop of a run while time passes."""
     trace = verdict.trace
-    if trace is None or trace.loop_start is None or not subject_of(trace.model).has_editable_rules:
+    if trace is None or trace.loop_start is None or not Traits.of(trace.model).has_editable_rules:
         return ""
 
     may_be_late = [rule for rule in trace.model.rules if rule.is_fair and rule.timing is Timing.LATE and is_users(rule)]

@@ -11,10 +11,10 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import dispatch
 from conclave.engines.counterexamples.confirm import strongly_fair
 from conclave.language.model import Model
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -70,7 +70,7 @@ class VariantSearch:
         self.model = model
         self.deadline = Deadline(min(seconds, _MAX_SECONDS))
         self._names = names
-        self._is_compiled = subject_of(model).has_compiled_steps
+        self._is_compiled = Traits.of(model).has_compiled_steps
         self._is_large = False
         self._results: dict[tuple[Variant, str], Sequence[Verdict]] = {}
 

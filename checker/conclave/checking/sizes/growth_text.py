@@ -25,9 +25,10 @@ from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.rules import RuleKind, Timing
 from conclave.semantics.frontend.source import source_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Increase, Pump, parts_of
 from conclave.semantics.traces.trace_text import join_with_or
@@ -65,7 +66,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
     name = pump.size.name
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
-        place, remedy = subject_of(model).describe_growing_link(name, source, target, _link_remedy(model, name, pump))
+        place, remedy = Advisor.of(model).describe_growing_link(name, source, target, _link_remedy(model, name, pump))
     else:
         remedy = _variable_remedy(pump)
         holder = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0]
@@ -195,7 +196,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     if more:
         more = f"{more}, or "
 
-    if not subject_of(model).has_editable_rules:
+    if not Traits.of(model).has_editable_rules:
         return more + SMALLER
     search = exploration.sample_search
     if search is None or search.depth < 3:

@@ -35,8 +35,9 @@ from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.frontend.source import body_of, node_position
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.pumping import find_pump
@@ -84,7 +85,7 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     """Like ``fit_sizes``, but also return why the sizes may not suffice (empty if they do)."""
     if not open_sizes(model):
         return model, ""
-    request = replace(_sizing_request(Request(model)), **subject_of(model).sizing_limits)
+    request = replace(_sizing_request(Request(model)), **Rebinder.of(model).sizing_limits)
     result = _SizeSearch(request, EXPLORER).check()
     verdict = result.verdict(NO_MODEL_ERROR.name)
     caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
@@ -334,7 +335,7 @@ class _SizeSearch:
 def _may_guess(request: Request) -> bool:
     """Spare room costs a search little, unless whole states are written to files or sent to other machines."""
     is_in_memory = not any(map(request.options.get, ("disk", "checkpoint", "cluster")))
-    return is_in_memory and subject_of(request.model).has_compiled_steps
+    return is_in_memory and Traits.of(request.model).has_compiled_steps
 
 
 def _guess_capacities(model: Model) -> dict[str, int]:

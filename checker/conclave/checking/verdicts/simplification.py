@@ -21,15 +21,17 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.semantics.interpreter.interpreter import StepOutcome
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.refutation import describe_violation as why_refuted
 from conclave.semantics.results.refutation import holds_at_end
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -64,7 +66,7 @@ def simplify_traces(
             return verdict
         if verdict.beyond:  # The proof that a loop repeats holds for one order of its steps.
             return verdict
-        if len(verdict.trace) > subject_of(result.model).max_reordered_steps:
+        if len(verdict.trace) > Replayer.of(result.model).max_reordered_steps:
             return verdict
         if verdict.property in states:
             return _reorder_safety(verdict, verdict.trace, states[verdict.property])
@@ -157,7 +159,7 @@ def _may_shrink(verdict: Verdict) -> bool:
 def _attempt(model: Model, limit: Deadline | None) -> Iterator[None]:
     """Abandon the block if the time ends, or the subject gives it up."""
     with ExitStack() as stack:
-        stack.enter_context(subject_of(model).speculation())
+        stack.enter_context(Replayer.of(model).speculation())
         if limit is not None:
             stack.enter_context(suppress(GaveUp))
             stack.enter_context(interruptible(limit))
@@ -179,10 +181,10 @@ def _with_shown_reason(
 ) -> Verdict:
     """Describe a violation again if its run is shown as a timeline. The reason of an engine counts steps."""
     trace = verdict.trace
-    if trace is None or verdict.outcome is not Outcome.VIOLATED or not subject_of(trace.model).has_timeline:
+    if trace is None or verdict.outcome is not Outcome.VIOLATED or not Traits.of(trace.model).has_timeline:
         return verdict
 
-    steps = subject_of(trace.model).step_wording(trace)
+    steps = Narrator.of(trace.model).step_wording(trace)
     if verdict.property in states:
         return replace(verdict, reason=why_refuted(states[verdict.property], trace, verdict.is_shortest, steps))
     if verdict.property in temporal:
@@ -222,7 +224,7 @@ def _add_explanation(
         cache = {}
     check_deadlines()
     if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
-        own = subject_of(verdict.trace.model).explain_invariant(verdict.trace, target)
+        own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
         if own is not None:
             return replace(verdict, why="" if needless else own)
 

@@ -10,8 +10,9 @@ from conclave.command.reports.sequence.text import diagram_text
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.text import timeline_text
 from conclave.regression.suites.result import SuiteResult
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 
 WIDTH = 100
@@ -37,11 +38,10 @@ def difference_text(checked: SuiteResult) -> str:
 
 
 def _picture(trace: Trace) -> str:
-    subject = subject_of(trace.model)
-    if timeline := subject.timeline(trace):
+    if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_text(timeline, WIDTH)
     diagram = diagram_text(replace(trace, remark=""), WIDTH)
-    return f"{trace_text(trace, WIDTH)}\n\n{diagram}" if subject.holds_objects else diagram
+    return f"{trace_text(trace, WIDTH)}\n\n{diagram}" if Traits.of(trace.model).holds_objects else diagram
 
 
 def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:

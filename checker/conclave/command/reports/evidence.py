@@ -20,9 +20,9 @@ from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
 from conclave.command.reports.text import probability_rows, trace_text
 from conclave.command.reports.timeline.page import timeline_player
 from conclave.command.reports.trace_data import trace_data
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
 
@@ -125,7 +125,7 @@ def trace_caption(verdict: Verdict) -> str:
 
 def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExplorer | None = None) -> Markup:
     """Return the diagram and state panel of a trace. The trace's JSON is embedded under the id ``data_id``."""
-    if timeline := subject_of(trace.model).timeline(trace):
+    if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_player(timeline, data_id, caption, explorer.data(trace) if explorer else None)
 
     flow = message_flow(trace)

@@ -19,7 +19,7 @@ from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind, Timing
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -311,7 +311,7 @@ def routine_steps(flow: MessageFlow) -> frozenset[int]:
     the rarer a change, the more it tells.
     """
     trace = flow.trace
-    if len(trace) <= _LONG_RUN or not subject_of(trace.model).holds_objects:
+    if len(trace) <= _LONG_RUN or not Traits.of(trace.model).holds_objects:
         return frozenset()
 
     shown = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}

@@ -7,10 +7,10 @@ from decimal import ROUND_CEILING
 from conclave.command.reports.flow import describe_fold, partition_spans, partition_variables
 from conclave.command.reports.timeline.text import timeline_text
 from conclave.language.rules import Timing
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
     budget_names,
@@ -37,7 +37,7 @@ def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = 
 
     folded: the steps that are only counted.
     """
-    if timeline := subject_of(trace.model).timeline(trace):
+    if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_text(timeline, width)
     trace = with_absolute_counters(trace)
     return "\n".join(line for text, hang in _lines(trace, folded) for line in _wrap(text, hang, width))

@@ -15,11 +15,11 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import instance_arguments
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.native.predicates import ERROR_BIT
 from conclave.semantics.native.probes import Sample
 from conclave.semantics.native.successors import successors
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.transitions.execution_log import RuleExecution
 from conclave.semantics.transitions.system import CellState, LabelBlock, Predicate
@@ -62,7 +62,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
 def audit_atoms(exploration: Exploration) -> None:
     """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
-    if subject_of(exploration.model).has_compiled_steps:
+    if Traits.of(exploration.model).has_compiled_steps:
         audit = _SearchAudit(exploration)
         for sample in exploration.native.samples(only_later=True):
             audit.check_sample(sample)

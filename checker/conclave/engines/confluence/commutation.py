@@ -28,7 +28,7 @@ from conclave.engines.confluence.timing import due_cells, waits_for_others, with
 from conclave.engines.confluence.variables import Preimage, Variables
 from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.compiler.timed_steps import sending
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.expr import Expr, cells_in
 from conclave.semantics.transitions.system import SHARED, Instance, TransitionSystem
 
@@ -79,7 +79,7 @@ class AbstractSystem:
         self.invariant = LocalInvariant(abstraction)
         self.initial = LocalInvariant(abstraction)
 
-        calls_python = not subject_of(system.model).has_compiled_steps
+        calls_python = not Traits.of(system.model).has_compiled_steps
         is_growing = True
         while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
             variables.begin_task()

@@ -12,7 +12,7 @@ from conclave.engines.confluence.conditions import eager_condition
 from conclave.engines.confluence.stubborn_sets import StubbornSet
 from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.interpreter.horizon import HORIZONS
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import SHARED, Reduction, TransitionSystem
 
@@ -40,7 +40,7 @@ def find_reduction(
     instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
     abstract = AbstractSystem(system, instances, visible, observed, open_links, memory)
 
-    weight = 1 if subject_of(system.model).has_compiled_steps else _ACTOR_FACTOR
+    weight = 1 if Traits.of(system.model).has_compiled_steps else _ACTOR_FACTOR
     is_costly = False
     nodes = 0
 

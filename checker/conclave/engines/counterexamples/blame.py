@@ -19,8 +19,9 @@ from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Message
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name
 
@@ -42,7 +43,7 @@ class FaultEvents:
         self.trace = trace
         self.model = trace.model
         self.arrows = arrows_of(trace)
-        self.wording = subject_of(trace.model).step_wording(trace)
+        self.wording = Narrator.of(trace.model).step_wording(trace)
 
     def query(self, state: State | None, view: str, *arguments: Plain) -> object:
         """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
@@ -63,7 +64,7 @@ class FaultEvents:
 
         text = format_content(self.model, message)
         is_class = isinstance(self.model.networks[message.network].carries, ClassType | UnionType)
-        if is_class or subject_of(self.model).holds_objects:  # The text is the repr of a Python object.
+        if is_class or Traits.of(self.model).holds_objects:  # The text is the repr of a Python object.
             return text if text[:1].isalpha() else f"the message {text}"
 
         kind, _, rest = text.partition(", ")

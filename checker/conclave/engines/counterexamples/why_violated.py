@@ -20,7 +20,7 @@ from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.language.rules import Timing
 from conclave.semantics.interpreter.interpreter import StepOutcome
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import MessageOutcome
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, printable, short_node_name
@@ -296,7 +296,7 @@ class _InvariantExplainer:
         index = f"[{short_node_name(self.trace.model, party)}]"
         variables = join_with_and(dict.fromkeys(self._resolve_path(cell)[0].removesuffix(index) for cell in lost))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
-        if subject_of(self.trace.model).holds_objects:  # an actor's state is one variable
+        if Traits.of(self.trace.model).holds_objects:  # an actor's state is one variable
             event = "crashes" if self.faults.is_down(crash.state, party) else "restarts"
             text = f"{self.faults.name(party)} {event} in step {crash.number} and loses its volatile state"
         return _CandidateCause(_RANK_HIDDEN_CHANGE, text, Intervention(frozen={crash.number: tuple(lost)}))

@@ -30,10 +30,10 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress, RateMeter
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import CellState, TransitionSystem
@@ -277,7 +277,7 @@ def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSys
     # system has too many functions for that, and often few states.
     is_first = "conclave.engines.search.memory.memory_search" not in sys.modules
     has_time = is_first and not request.has_company and system.reduction is None
-    is_probed = subject_of(request.model).has_compiled_steps
+    is_probed = Traits.of(request.model).has_compiled_steps
     with interruptible(request.deadline):
         return compile_native(system, None if has_time else False, is_probed)
 

@@ -1,5 +1,6 @@
 """Collects the declarations in a model class: parameters, types, variables, parties, rules and properties."""
 
+from collections.abc import Callable, Sequence
 from functools import cache, partial
 from types import FunctionType
 from typing import Any, ClassVar
@@ -30,8 +31,8 @@ from conclave.language.timeouts.budget import declare_budget, has_timeouts
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
-SUBJECT = "__conclave_subject__"
-"""The attribute of a generated model class that names its kind of subject; see ``semantics/requests/subject.py``."""
+MODEL_BUILDERS: list[Callable[[Sequence[type]], Sequence[Any]]] = []
+"""Each returns model classes for those classes of a file that stand for a model without being one, as actors do."""
 
 _OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_party", "measure_names", "counted")
 

@@ -35,8 +35,9 @@ from conclave.regression.comparing.observations import (
     temporal_titles,
 )
 from conclave.regression.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -104,7 +105,7 @@ class _ExploredVersion:
     """A version with its complete state graph and the observations of each state."""
 
     def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: ValueTable) -> None:
-        exploration = explore(replace(request, model=subject_of(request.model).for_search()))
+        exploration = explore(replace(request, model=Rebinder.of(request.model).for_search()))
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
                 raise ModelFault(f"{request.name} has a model error: fix it first")
@@ -114,7 +115,7 @@ class _ExploredVersion:
         graph = self.runs.graph
         self._columns = list(columns_of(self.runs, observed, table, shared))
         self._names = table
-        if subject_of(request.model).has_compiled_steps:
+        if Traits.of(request.model).has_compiled_steps:
             audit_search(exploration)
 
         self.behavior = ObservedGraph(

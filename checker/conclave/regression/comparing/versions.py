@@ -42,8 +42,8 @@ from conclave.regression.comparing.probabilities import (
 )
 from conclave.regression.suites.limits import bounds_of
 from conclave.semantics.compiler.size_limits import too_many_initial
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.election_properties import inapplicable_properties
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
@@ -113,7 +113,7 @@ class _Comparison:
         """The old model with the sizes that a search has needed."""
 
     def decide(self) -> VersionChange:
-        if not all(subject_of(request.model).has_compiled_steps for request in (self._old, self._new)):
+        if not all(Traits.of(request.model).has_compiled_steps for request in (self._old, self._new)):
             return self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
 
         self._compile(self._old.model, self._new.model)
@@ -191,7 +191,7 @@ class _Comparison:
     def _with_probabilities(self, change: VersionChange, old: Request, new: Request) -> VersionChange:
         """Only a proof that the rules agree shows that all probabilities do."""
         models = (old.model, new.model)
-        if not any(subject_of(model).has_compiled_steps and has_random_choices(model) for model in models):
+        if not any(Traits.of(model).has_compiled_steps and has_random_choices(model) for model in models):
             return change
         change = replace(change, figures=(*change.figures, *changed_distributions(*models)))
         if change.is_none:

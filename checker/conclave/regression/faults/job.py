@@ -31,7 +31,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
 from conclave.semantics.results.outage import Outage
@@ -193,7 +193,7 @@ class RowCheck:
         )
         result = run_engine(self._request, self._engine)
 
-        idle = subject_of(result.model).idle_faults()
+        idle = Advisor.of(result.model).idle_faults()
         is_complete = result.figures is not None and result.figures.complete
         row = self._row_of(result)
         if question.records and is_complete:
@@ -233,7 +233,7 @@ class RowCheck:
         has_row = self._has_news and (now > FIRST_TURN_SECONDS or self._engine == SIMULATE)
         if has_row or now - self._reported_at >= POLL_SECONDS:
             row = self._row_so_far() if has_row else None
-            idle = subject_of(self._request.model).idle_faults()
+            idle = Advisor.of(self._request.model).idle_faults()
             report = Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage, runs=progress.runs)
             self._channel.send(replace(report, brief=progress.brief))
             self._reported_at = now

@@ -23,8 +23,10 @@ from conclave.regression.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.regression.faults.job import RECORD, Question, Report, RowCheck, import_engines
 from conclave.regression.faults.rows import FaultRow, FaultTable, telling
 from conclave.regression.faults.trial import SWEEP_SHARE, Job, Trial
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome
@@ -58,15 +60,16 @@ class FaultSchedule:
         self._model = instantiate(question.cls, question.values)
         select_properties(self._model, question.checked)
         import_engines()
-        self._subject = subject_of(self._model)
-        self._idle = self._subject.idle_faults()
+        self._traits = Traits.of(self._model)
+        self._advisor = Advisor.of(self._model)
+        self._idle = self._advisor.idle_faults()
 
         self._first = self._new_trial(self._first_fault())
-        if self._subject.has_live_runs:
+        if self._traits.has_live_runs:
             for job in self._first.jobs:
                 job.share = _FIRST_ROW_SHARE
         singles = [self._new_trial(fault) for fault in self._single_faults()]
-        if self._subject.has_compiled_steps:
+        if self._traits.has_compiled_steps:
             for trial in singles:
                 trial.no_effect = faults.why_refused(question.cls, question.values, trial.fault)
         self._trials = [self._first, *singles, *(self._pairs(singles) if pairs else ())]
@@ -83,7 +86,7 @@ class FaultSchedule:
     @property
     def has_outages(self) -> bool:
         """Whether rows may tell the longest time without a leader."""
-        return self._subject.has_live_runs and self._subject.leaderless_advice() is not None
+        return self._traits.has_live_runs and self._advisor.leaderless_advice() is not None
 
     @property
     def candidates(self) -> list[FaultRow]:
@@ -93,7 +96,7 @@ class FaultSchedule:
     # The rows
 
     def _new_trial(self, fault: Fault, *parts: Trial) -> Trial:
-        if self._subject.has_live_runs:
+        if self._traits.has_live_runs:
             jobs = [Job(f"{fault.name} (live runs)", SWEEP_SHARE, engine=SIMULATE), Job(f"{fault.name} (search)")]
         else:
             jobs = [Job(fault.name, engine=EXPLORER if self._question.records else AUTO)]
@@ -114,7 +117,7 @@ class FaultSchedule:
         singles: list[Fault] = []
         for fault in faults.faults_of(self._question.cls):
             values = {name: value for name, value in fault.values.items() if name not in is_on}
-            is_refused = self._subject.refused_faults & values.keys()
+            is_refused = self._advisor.refused_faults & values.keys()
             is_new = all(values != known.values for known in singles)
             if values and is_new and not self._question.given & values.keys() and not is_refused:
                 singles.append(replace(fault, values=values))
@@ -157,7 +160,7 @@ class FaultSchedule:
         """
         self._on_row = on_row
         try:
-            with suppress(GaveUp), interruptible(deadline), self._subject.preloaded():
+            with suppress(GaveUp), interruptible(deadline), Rebinder.of(self._model).preloaded():
                 while self._open_trials():
                     check_deadlines()
                     self._give_turns(deadline)
@@ -178,7 +181,7 @@ class FaultSchedule:
         trials = sorted(self._open_trials(), key=lambda trial: any(part.is_refuted for part in trial.parts))
         ready = {job: trial for trial in trials for job in self._ready_jobs(trial)}
         seconds = deadline.seconds or math.inf
-        is_late = self._subject.has_live_runs and deadline.elapsed > _PROVING_PART * seconds
+        is_late = self._traits.has_live_runs and deadline.elapsed > _PROVING_PART * seconds
         for job in self._scheduler.give_turns(self._urgent_jobs(ready, seconds) if is_late else ready):
             if job.worker is None:
                 self._start(ready[job], job, rows=len(trials))
@@ -259,7 +262,7 @@ class FaultSchedule:
             return
 
         job.end()
-        if job is self._first.search and not trial.has_answer and self._subject.has_live_runs:
+        if job is self._first.search and not trial.has_answer and self._traits.has_live_runs:
             # A search with a fault would meet the same obstacle.
             for other in self._trials:
                 other.search.end()

@@ -25,7 +25,7 @@ from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.source_positions import is_conclave_file, is_environment_file
 from conclave.language.model import Model
 from conclave.semantics.frontend.source import FunctionSource, Origin, source_of
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.author_code import AuthorCode
 
 _MAX_SHOWN = 20
 """Longer values count only in the digest."""
@@ -60,7 +60,7 @@ class BoundFinder:
 
     def __init__(self, model: Model) -> None:
         self._model = model
-        self._classes = subject_of(model).source_classes()
+        self._classes = AuthorCode.of(model).source_classes()
         self.shown = {name: param.show(model.parameters[name]) for name, param in model.declared_parameters.items()}
         self.sources: list[FunctionSource] = []
         for function in functions_of(base for cls in self._classes for base in cls.__mro__[:-1]):

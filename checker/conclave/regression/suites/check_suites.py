@@ -32,9 +32,9 @@ from conclave.regression.suites.excuses import with_excuses
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.saved_runs import runs_to_record
 from conclave.regression.suites.suite import UNTIL, Configuration
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_class
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Run
@@ -246,7 +246,7 @@ def _can_delegate(configuration: Configuration) -> bool:
     if configuration.engine == AUTO and not configuration.decided_by:  # its engines need all cores
         return False
     try:
-        return subject_class(find_model(configuration.model)).has_portable_states
+        return Traits.of_class(find_model(configuration.model)).has_portable_states
     except ConclaveError:  # reported when the configuration is checked
         return False
 

@@ -21,8 +21,8 @@ from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, comp
 from conclave.regression.suites.limits import gained_limits
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
@@ -123,7 +123,7 @@ class _PropertyEntries:
         model = self._result.model
         if not isinstance(model, Election):
             return False
-        is_lock = isinstance(model, Coordination) or (takes_turns(model) and subject_of(model).has_editable_rules)
+        is_lock = isinstance(model, Coordination) or (takes_turns(model) and Traits.of(model).has_editable_rules)
         return model.crashes == 0 or is_lock
 
 

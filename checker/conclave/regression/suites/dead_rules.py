@@ -6,7 +6,7 @@ from conclave.language.model import Model
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.engine_names import BDD, EXPLORER
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import Run, never_enabled_rules
@@ -17,7 +17,7 @@ _MAX_STATES = 500
 def dead_rules(configuration: Configuration, result: Run) -> list[str] | None:
     """Return None if they are unknown. Without the explorer, they are known only of a model with few states."""
     if configuration.engine != EXPLORER:
-        return _search(result.model) if subject_of(result.model).has_compiled_steps else None
+        return _search(result.model) if Traits.of(result.model).has_compiled_steps else None
     if result.figures is None or not result.figures.complete:
         return None
     return never_enabled_rules(result.model, result.rules)

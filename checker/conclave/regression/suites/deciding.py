@@ -21,8 +21,8 @@ from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
 from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
 from conclave.regression.suites.saved_runs import replay_listed
 from conclave.regression.suites.suite import Configuration
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -139,7 +139,7 @@ class _Decision:
         if engine == SIMULATE:
             request = replace(request, options=simulation_options(self._configuration, request.model))
         if self._results:
-            request = replace(request, model=subject_of(request.model).fresh())
+            request = replace(request, model=Rebinder.of(request.model).fresh())
         deadline = self._deadline(seconds)
         result = run_engine(replace(request, deadline=deadline), engine)
         if deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt

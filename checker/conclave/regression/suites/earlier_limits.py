@@ -9,7 +9,7 @@ from contextlib import suppress
 from conclave.language.model import Model
 from conclave.regression.suites.bound_definitions import BoundFinder, assigned
 from conclave.semantics.frontend.source import FunctionSource
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.limits import LimitKind
 
 _MAX_LENGTH = 40
@@ -36,7 +36,7 @@ def present_form(text: str) -> str:
 def has_earlier_form(model: Model, condition: str, recorded: Collection[str], is_unchanged: bool) -> bool:
     """Return whether a bound is as recorded. The record may lack what has changed, unless ``is_unchanged``."""
     has_digest = any(text.startswith(f"{condition}, with definitions ") for text in recorded)
-    if not subject_of(model).has_editable_rules:  # the definitions were those of Conclave's own rules
+    if not Traits.of(model).has_editable_rules:  # the definitions were those of Conclave's own rules
         is_listed = has_digest or any(text.partition(", where ")[0] == condition for text in recorded)
         return is_listed and (is_unchanged or condition != "is_within")
     if _earlier_form(model, condition) in recorded:

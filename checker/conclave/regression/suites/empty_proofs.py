@@ -23,10 +23,11 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.semantics.results.outage import NO_LIVE_LEADER
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
@@ -44,7 +45,7 @@ def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
     if not claims or result.interrupted:
         return result
 
-    if subject_of(request.model).machine_version is not None:  # a search of a program takes long
+    if Traits.of(request.model).machine_version is not None:  # a search of a program takes long
         return _with_leaderless_runs_marked(result)
 
     test = _Test(request, [verdict.property for verdict in claims], is_every_n=engine == EVERY_N)
@@ -112,7 +113,7 @@ class _Test:
     def _instances(self) -> Iterator[Model]:
         model = self._request.model
         if not self._is_every_n:
-            yield subject_of(model).fresh()
+            yield Rebinder.of(model).fresh()
             return
         for n in range(2, MAX_NODES + 1):
             instance = None
@@ -122,7 +123,7 @@ class _Test:
                 yield instance
 
     def _look_for_errors_in_random_runs(self) -> None:
-        model = subject_of(self._request.model).fresh()
+        model = Rebinder.of(self._request.model).fresh()
         options = {RUNS.name: _COMPILED_RUNS}
         request = replace(self._request, model=model, properties=[NO_MODEL_ERROR.name], options=options)
         with suppress(ModelMistake):  # a prover may accept what is too large for machine code
@@ -145,7 +146,7 @@ class _Test:
 
 
 def _has_leader_in_random_runs(model: Model) -> bool:
-    interpreter = Interpreter(subject_of(subject_of(model).fresh()).for_single_runs(fit_sizes))
+    interpreter = Interpreter(Rebinder.of(Rebinder.of(model).fresh()).for_single_runs(fit_sizes))
     random = Random(0)
     for _ in range(_RUNS):
         run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)

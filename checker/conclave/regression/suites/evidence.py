@@ -7,12 +7,13 @@ from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.regression.suites.suite import Configuration
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS, SEED
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.author_code import AuthorCode
 
 NOT_SEARCHED = "a saved run has failed first"
 """Why the other properties of a configuration are left out."""
@@ -30,7 +31,7 @@ def is_unrefuted(verdict: Verdict) -> bool:
 
 def simulation_options(configuration: Configuration, model: Model) -> dict[str, Any]:
     """Return options with which random runs do not depend on the clock."""
-    runs = _LIVE_RUNS if subject_of(model).machine_version is not None else DEFAULT_RUNS
+    runs = _LIVE_RUNS if Traits.of(model).machine_version is not None else DEFAULT_RUNS
     return {RUNS.name: runs, SEED.name: SEED.default, **configuration.options}
 
 
@@ -38,7 +39,7 @@ def defaults_of(configuration: Configuration, model: Model) -> dict[str, str]:
     """Return the parameters that the suite leaves to the model's author. Without sizes, nothing else guards them."""
     if configuration.engine == EXPLORER:
         return {}
-    classes = [*dict.fromkeys([*type(model).__mro__, *subject_of(model).source_classes()])]
+    classes = [*dict.fromkeys([*type(model).__mro__, *AuthorCode.of(model).source_classes()])]
     own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
     names = (own | {"n"}) - configuration.parameters.keys()
     if configuration.engine == EVERY_N:

@@ -16,8 +16,9 @@ from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.limits import gained_limits
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import temporal_properties
-from conclave.semantics.requests.subject import subject_class, subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -41,7 +42,7 @@ class _Difference:
 
     @property
     def is_of_earlier_machine(self) -> bool:
-        present = subject_class(type(self.run.model)).machine_version
+        present = Traits.of(self.run.model).machine_version
         return present is not None and (self.configuration.machine or 1) < present
 
 
@@ -100,7 +101,7 @@ def _false_alarm(difference: _Difference) -> _Excuse | None:
 
     # A model error keeps the other properties from being decided.
     name = NO_MODEL_ERROR.name if difference.expected is Outcome.UNKNOWN else verdict.property
-    reason = subject_of(difference.run.model).corrections_since(config.machine or 1).get(name)
+    reason = Advisor.of(difference.run.model).corrections_since(config.machine or 1).get(name)
     if reason is None or config.expected(name) not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
         return None
     return _Excuse(f"an earlier version recorded a false alarm: {reason}", is_evident=config.machine is not None)
@@ -150,7 +151,7 @@ def _recovery_after_every_fault(difference: _Difference) -> _Excuse | None:
         return None
     if verdict.outcome is not Outcome.HOLDS or difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY):
         return None
-    is_lock = takes_turns(model) and subject_of(model).has_editable_rules
+    is_lock = takes_turns(model) and Traits.of(model).has_editable_rules
     if model.wrong_suspicions != UNLIMITED and not is_lock:
         return None
     return _Excuse("version 0.8.0 corrects the definition of recovery", is_evident=_has_recorded_sizes(difference))

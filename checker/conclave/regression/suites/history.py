@@ -11,7 +11,7 @@ from conclave.checking.loading.dependencies import dependencies_of
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import Model
 from conclave.regression.suites.suite import read_suite
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.author_code import AuthorCode
 
 _COPYING_SECONDS = 0.2
 """Files that are copied together are at most this far apart. Recording takes longer."""
@@ -26,7 +26,7 @@ class History(Enum):
 
 
 def history_of(model: Model, suite: Path) -> History:
-    sources = [dependencies_of(cls) for cls in subject_of(model).source_classes()]
+    sources = [dependencies_of(cls) for cls in AuthorCode.of(model).source_classes()]
     files = {file for source in sources for file in source.files}
     own = [file.resolve() for file in files if not str(file).startswith(SHIPPED_DIRS)]
     if not own:

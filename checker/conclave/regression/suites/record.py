@@ -34,7 +34,7 @@ from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simul
 from conclave.regression.suites.limits import is_almost_sure, limits_of
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
-from conclave.semantics.requests.subject import subject_class
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run
@@ -325,7 +325,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         never=tuple(dead_rules(configuration, result) or ()),
         vacuous=tuple(_vacuous(configuration, result)),
         sizes=sizes_entry(result),
-        machine=subject_class(type(result.model)).machine_version,
+        machine=Traits.of(result.model).machine_version,
         counterexamples=counterexample_lengths(result) if configuration.engine in (EXPLORER, BDD) else {},
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),

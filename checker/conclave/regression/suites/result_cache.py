@@ -28,7 +28,7 @@ from conclave.regression.suites.compare import add_cross_checks
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import UNTIL, Configuration
-from conclave.semantics.requests.subject import subject_class
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.engine_names import EXPLORER
 
 MAX_CACHE_BYTES = 64 << 20
@@ -107,7 +107,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
 def _model_files(model: str) -> tuple[Path, ...] | None:
     """Return the files that fully determine a model's results, or None if it is not cacheable."""
     try:
-        if not subject_class(find_model(model)).has_portable_states:
+        if not Traits.of_class(find_model(model)).has_portable_states:
             return None
         sources = dependencies_of(find_model(model))
     except ConclaveError:  # reported when the configuration is checked

@@ -9,8 +9,8 @@ from conclave.checking.saved.saved_run import SavedRun, has_counterexample, read
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.suite import Configuration, suite_files
+from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, REPLAY
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -45,7 +45,7 @@ def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[
 
 def _replay(request: Request, configuration: Configuration, saved: SavedRun) -> Replayed:
     """The parameters are those of the configuration. Only a claim about every n leaves the run its own."""
-    model = subject_of(request.model).fresh()
+    model = Rebinder.of(request.model).fresh()
     if configuration.engine == EVERY_N and "n" in saved.parameters:
         nodes = parameters_from_table(type(model), {"n": saved.parameters["n"]})
         model = instantiate(type(model), {**model.parameters, **nodes})

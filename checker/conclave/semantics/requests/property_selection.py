@@ -20,7 +20,7 @@ from conclave.language.properties import (
     temporal_of,
     witnesses_of,
 )
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
     election_properties,
     inapplicable_properties,
@@ -102,7 +102,7 @@ def _select_names(model: Model, valid: Sequence[str], names: Sequence[str]) -> t
         selected = [_resolve_name(model, valid, name) for name in names]
     else:
         left_out = dict.fromkeys(unclaimed, "not claimed by the model")
-        optional = subject_of(model).left_out_by_default()
+        optional = Advisor.of(model).left_out_by_default()
         left_out |= {name: reason for name, reason in optional.items() if name in valid and name not in left_out}
         selected = [name for name in valid if name not in left_out]
 

@@ -5,8 +5,8 @@ from typing import NamedTuple
 
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import state_properties
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.covering import covers
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import Method
@@ -56,7 +56,7 @@ def _was_missed(result: Run, verdict: Verdict) -> bool:
         return False
 
     is_open = any(v.property == verdict.property and v.engine == EXPLORER and v.cause for v in result.verdicts)
-    is_comparable = subject_of(result.model).has_compiled_steps  # a live run has other steps than a search
+    is_comparable = Traits.of(result.model).has_compiled_steps  # a live run has other steps than a search
     return is_open and is_comparable and len(verdict.trace) < result.figures.depth
 
 

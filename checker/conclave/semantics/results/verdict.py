@@ -26,7 +26,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
@@ -481,13 +481,13 @@ class Run:
         model = self.model if verdict.trace is None else verdict.trace.model
         if model is self.model:
             return False
-        if model.parameters.get("n") != self.model.parameters.get("n") or not subject_of(model).can_share_traces:
+        if model.parameters.get("n") != self.model.parameters.get("n") or Traits.of(model).has_live_runs:
             return True
         if budget_of(model) != budget_of(self.model):
             return True
         if verdict.engine == REPLAY and not verdict.beyond:
             return True
-        has_own_sizes = subject_of(model).has_compiled_steps and not verdict.beyond
+        has_own_sizes = Traits.of(model).has_compiled_steps and not verdict.beyond
         return has_own_sizes and size_overrides(model) != size_overrides(self.model)
 
     @property

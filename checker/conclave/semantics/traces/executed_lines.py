@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import inspect
 import sys
-from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from types import CodeType, FrameType
@@ -14,11 +13,10 @@ from conclave.base.annotations import own_members
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.model import Model, RuleAction
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.traces.author_code import AuthorCode
 from conclave.semantics.traces.trace import TraceStep
-from conclave.semantics.traces.trace_text import (
-    format_position,
-)
+from conclave.semantics.traces.trace_text import format_position
 
 
 @dataclass(frozen=True)
@@ -39,8 +37,9 @@ class LineTracer:
     """Re-executes steps under ``sys.settrace`` to record the model's lines."""
 
     def __init__(self, model: Model) -> None:
-        self._subject = subject_of(model)
-        self._methods = _method_sources(self._subject.source_classes())
+        self._code = AuthorCode.of(model)
+        self._has_rules = Traits.of(model).has_editable_rules
+        self._methods = _method_sources(self._code)
 
     def executed_lines(self, step: TraceStep) -> dict[MethodSource, set[int]]:
         """Return the lines that a step executed by method, in order of entry; none for link steps or without source."""
@@ -66,7 +65,7 @@ class LineTracer:
             code = frame.f_code
             if event == "call":
                 # Only a rule is the start of its step. Handlers and threads are called from a runtime.
-                is_called = frame.f_back in traced or not self._subject.has_editable_rules
+                is_called = frame.f_back in traced or not self._has_rules
                 if code is not start and not (is_called and code.co_filename in files):
                     return None
                 traced.add(frame)
@@ -74,7 +73,7 @@ class LineTracer:
                 seen.setdefault((code.co_filename, frame.f_lineno))
             return trace_function
 
-        with self._subject.prepared_step(step) as execute:
+        with self._code.prepared_step(step) as execute:
             previous = sys.gettrace()  # a debugger or a coverage tool may be tracing
             sys.settrace(trace_function)
             try:
@@ -84,15 +83,10 @@ class LineTracer:
         return seen
 
 
-def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
-    """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
-    bases = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base not in Model.__mro__)
-    own = (
-        base
-        for base in bases
-        if not base.__module__.startswith(("conclave.systems.actors.", "conclave.systems.programs."))
-    )
-    functions = (value for base in own for value in own_members(base).values() if inspect.isfunction(value))
+def _method_sources(code: AuthorCode) -> list[MethodSource]:
+    """Return the source of each method of the author's classes, and of those of their bases that are traced."""
+    bases = dict.fromkeys(base for cls in code.source_classes() for base in cls.__mro__ if code.is_traced(base))
+    functions = (value for base in bases for value in own_members(base).values() if inspect.isfunction(value))
     return list(filter(None, map(method_source, functions)))
 
 

@@ -22,7 +22,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -127,7 +127,7 @@ def partition_sides(model: Model, rule: Rule, step: Step) -> str:
         return ""
 
     sides: dict[int, list[str]] = {}
-    for i in (*model.Node, *subject_of(model).networked_parties()):
+    for i in (*model.Node, *StateWording.of(model).networked_parties()):
         sides.setdefault(side_of(model, step.value("apart"), i), []).append(short_node_name(model, i))
     return " | ".join(map(", ".join, sides.values()))
 
@@ -168,7 +168,7 @@ def budget_names(model: Model) -> frozenset[str]:
     if budget_of(model) is not None:
         shared |= {EARLY_TIMEOUTS_LEFT, DUE}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
-    return frozenset((shared | per_link | subject_of(model).hidden_variables) & model.variables.keys())
+    return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 
 
 def format_step_kind(step: TraceStep) -> str:

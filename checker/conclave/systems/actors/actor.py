@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, Protocol, TypeVar
+from typing import Any, ClassVar, Protocol, TypeVar
 
 from conclave.language.election import Claims
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.systems.actors.predicates import truth_of
-
-if TYPE_CHECKING:
-    from conclave.semantics.requests.subject import Subject
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
@@ -75,11 +72,8 @@ class Actor:
 
     __is_virtual__: ClassVar[bool] = False
     """Whether the class exists only on the checker's virtual machine, so that it cannot be served."""
-
-    @staticmethod
-    def __subject__() -> type[Subject] | None:
-        """Return the kind of subject that a configuration with this class is, unless it is plain actors."""
-        return None
+    __has_own_modules__: ClassVar[bool] = False
+    """Whether each process imports the class anew, and so has its own version of each property."""
 
     def __init_subclass__(cls, **keywords: Any) -> None:
         super().__init_subclass__(**keywords)

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Iterator
-from functools import lru_cache
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.declarations import SUBJECT
 from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
 from conclave.language.compatibility.additions import additions_of
 from conclave.language.diagnostics.source_positions import class_position, position_of
@@ -16,11 +14,12 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.properties import NEGATION
+from conclave.semantics.interpreter.subject import FACETS
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binding import new_model_class
 from conclave.systems.actors.config import declarations
 from conclave.systems.actors.model import ActorSystem
-from conclave.systems.actors.subject import SOURCE_PROPERTY, ActorSubject
+from conclave.systems.actors.subject import SOURCE_PROPERTY, SubjectKind
 from conclave.systems.actors.tables import GlobalPredicate, predicate_of
 
 
@@ -32,24 +31,18 @@ class _Property(NamedTuple):
     function: Callable[..., Any]
 
 
-@lru_cache(maxsize=16)
-def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
-    """Return the models of a file's actor classes, except for classes that implement a party."""
-    parties = {party.actor for cls in classes for party in declarations(cls).values() if isinstance(party, Parties)}
-    return [model_class(cls) for cls in classes if cls not in parties]
+def party_classes(cls: type[Actor]) -> list[type[Actor]]:
+    return [party.actor for party in declarations(cls).values() if isinstance(party, Parties)]
 
 
-def model_class(cls: type[Actor]) -> type[Model]:
+def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
     """Create the model class that checks an actor class. Raise ``ModelMistake`` for an invalid declaration."""
     body: Any = {"__module__": cls.__module__, "__doc__": cls.__doc__ or "", "__qualname__": cls.__qualname__}
     declared = declarations(cls)
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
     attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}
     attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
-    members = [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))]
-    kinds = filter(None, (member.__subject__() for member in members))
-    subject = cast("type[ActorSubject]", next(kinds, ActorSubject))
-    system = subject.system_for(cls)
+    system = kind.system_for(cls)
 
     for name, attr in attrs.items():
         is_added = any(name in one.names for one in additions_of(system) if one.owner is system or one.is_observer)
@@ -63,9 +56,9 @@ def model_class(cls: type[Actor]) -> type[Model]:
 
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
-    body[SUBJECT] = subject
+    body[FACETS] = kind.facets
     return new_model_class(
-        cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=subject.binder_for
+        cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=kind.binder_for
     )
 
 

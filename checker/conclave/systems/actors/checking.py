@@ -24,9 +24,9 @@ from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.native.tables import HashedColumn
+from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import EngineCall, Subject
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
@@ -135,11 +135,11 @@ def _is_same_run(first: Trace, second: Trace) -> bool:
     return has_same_steps and first.model is second.model and first.loop_start == second.loop_start
 
 
-def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: EngineCall) -> Model:
+def tabulate_all_steps(checker: Checker, properties: Sequence[str], call: EngineCall) -> Model:
     """Return the model with every reachable step, and the inputs of ``properties``, tabulated for an HTML page."""
     names = (NO_MODEL_ERROR.name, *properties)
-    request = Request(subject.model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True)
-    result = subject.check(request, EXPLORER, call)
+    request = Request(checker.model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True)
+    result = checker.check(request, EXPLORER, call)
     if result.figures is None or not result.figures.complete:
         error = result.verdict(NO_MODEL_ERROR.name)
         limit = f"more than {format_count(_MAX_PAGE_STATES)} states"

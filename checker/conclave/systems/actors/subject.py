@@ -1,18 +1,29 @@
-"""Actors as the subject of a check."""
+"""Actors as the subject of a check: their implementation of each ``Facet``.
+
+The rules of ``ActorSystem`` look up the steps of the author's classes in tables. So the facets go back from the
+tables to those classes: to confirm a run on live objects, to show their lines and values, and to word advice.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model, State
 from conclave.language.tables import ROW_LOCK
-from conclave.semantics.requests.subject import Advice, EngineCall, Subject
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.interpreter.subject import Facet, Traits
+from conclave.semantics.requests.checker import Checker, EngineCall
+from conclave.semantics.results.advisor import Advice, Advisor
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
+from conclave.semantics.traces.author_code import AuthorCode
+from conclave.semantics.traces.replayer import Replayer
+from conclave.semantics.traces.state_wording import StateWording
 from conclave.systems.actors import checking, replay
 from conclave.systems.actors.actor import Actor, Actors, overrides
 from conclave.systems.actors.binder import Binder
@@ -35,86 +46,75 @@ SOURCE_PROPERTY = "__conclave_source_property__"
 """Attribute of a property of the model, with the author's ``function`` and the ``predicate`` that calls it."""
 
 
-class ActorSubject(Subject):
-    """Classes of ordinary Python, whose steps the rules of ``system`` look up in tables."""
-
+class ActorTraits(Traits):
     has_compiled_steps = False
     has_portable_states = False  # each process numbers the states in the order in which it meets them
     has_editable_rules = False
     holds_objects = True
-    refused_faults = frozenset({"hangs"})
-    system: ClassVar[type[ActorSystem]] = ActorSystem
-    """The base class of the model."""
 
-    model: ActorSystem
 
-    @classmethod
-    def system_for(cls, node_class: type[Actor]) -> type[ActorSystem]:
-        return cls.system
-
-    @staticmethod
-    def binder_for(config: ActorConfig) -> Binder:
-        return Binder()
-
+class ActorChecker(Checker):
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
-        check = checking.ActorCheck(call, self.describe_assumptions).check
+        check = checking.ActorCheck(call, describe_assumptions).check
         return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)
 
-    def idle_faults(self) -> dict[str, str]:
-        numbering = self.model._tables.numbering
-        reasons: dict[str, str] = {}
-        if not numbering.needs.timed:
-            reasons |= dict.fromkeys(("pauses", "delays", "drift"), "no actor has set a timer with ticks")
-        if not numbering.needs.reads_detector:
-            reasons["wrong_suspicions"] = "no actor has asked suspects()"
-        if not numbering.has_sent:
-            of_links = () if numbering.needs.reads_detector else ("partitions", "broken_links", "cut_links")
-            names = "losses", "duplicates", "order", "delays", *of_links
-            reasons |= dict.fromkeys(names, "no actor has sent a message")
-        return reasons
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        return checking.tabulate_all_steps(self, properties, call)
 
-    @classmethod
-    def describe_assumptions(cls, model: ActorSystem) -> list[str]:
-        """Return what a verdict "holds" assumes, one line each."""
-        behavior = model._tables.behavior
-        classes = dict.fromkeys(behavior.config.classes)
-        parts = behavior.describe_assumptions()
 
-        if harmless := sorted({name for member in classes for name in member.harmless}):
-            parts.append(f"changes of {', '.join(harmless)} affect no actor")
-        if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
-            parts.append("messages take less than a tick (see delays=)")
-        for hook in ("awaits_message", "awaits_actor"):
-            if any(overrides(member, hook) for member in classes):
-                parts.append(f"timers wait as {hook} says")
-        if behavior.makes_requests:
-            parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
-        return parts
+def describe_assumptions(model: ActorSystem) -> list[str]:
+    """Return what a verdict "holds" assumes, one line each."""
+    behavior = model._tables.behavior
+    classes = dict.fromkeys(behavior.config.classes)
+    parts = behavior.describe_assumptions()
+
+    if harmless := sorted({name for member in classes for name in member.harmless}):
+        parts.append(f"changes of {', '.join(harmless)} affect no actor")
+    if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
+        parts.append("messages take less than a tick (see delays=)")
+    for hook in ("awaits_message", "awaits_actor"):
+        if any(overrides(member, hook) for member in classes):
+            parts.append(f"timers wait as {hook} says")
+    if behavior.makes_requests:
+        parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
+    return parts
+
+
+class ActorRebinder(Rebinder):
+    model: ActorSystem
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
         # Tables cannot simply be large: their shape follows from the steps that a search has taken.
         return with_large_sizes(fit_sizes(self.model))
 
-    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
-        return checking.tabulate_all_steps(self, properties, call)
-
     def fresh(self) -> Model:
         model = self.model
         return origin_of(type(model)).root(**{name: model.parameters[name] for name in model.__given__})
 
-    def confirm(self, trace: Trace) -> None:
-        if not self.has_live_runs:
-            replay.confirm(trace)
 
-    @classmethod
-    def served_class(cls, model: type[Model], name: str) -> type:
-        return origin_of(model).actor_class
+class ActorReplayer(Replayer):
+    def confirm(self, trace: Trace) -> None:
+        replay.confirm(trace)
+
+    def debugger(self) -> Callable[[Trace], None]:
+        return replay.debug
+
+
+class ActorCode(AuthorCode):
+    model: ActorSystem
 
     def source_classes(self) -> list[type]:
         return [*replay.classes_of(self.model)]
+
+    def is_traced(self, base: type) -> bool:
+        return is_user_class(base)
+
+    def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        source = getattr(function, SOURCE_PROPERTY, None)
+        return function if source is None else source.function
 
     def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
         return replay.prepared_step(self.model, step)
@@ -124,20 +124,16 @@ class ActorSubject(Subject):
         tables = self.model._tables
         predicate = getattr(prop.function, SOURCE_PROPERTY).predicate
         with ROW_LOCK, capture_output(), ExitStack() as stack:
-            states = self._local_states(trace.states[-1])
+            states = _local_states(self.model, trace.states[-1])
             processes = [stack.enter_context(closing(tables.behavior.replay(local))) for local in states]
             yield lambda: tables.evaluate(predicate, processes)
 
-    def _local_states(self, state: State) -> list[LocalState]:
-        numbers = state[list(self.model.variables).index("actor")]
-        return [self.model._tables.numbering.states[number] for number in numbers]
 
-    def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
-        source = getattr(function, SOURCE_PROPERTY, None)
-        return function if source is None else source.function
+class ActorWording(StateWording):
+    model: ActorSystem
 
     def variables_in(self, trace: Trace) -> set[str]:
-        states = {local for state in trace.states for local in self._local_states(state)}
+        states = {local for state in trace.states for local in _local_states(self.model, state)}
         paths = {path for local in states for path in self.model._tables.behavior.parts(local)}
         changed = {change.variable for step in trace for change in step.changes}
         return {"leader", "term", *paths, *changed} - {"actor"}
@@ -154,8 +150,29 @@ class ActorSubject(Subject):
             return f"[{', '.join(str(self._format_value(element)) for element in value)}]"
         return None if has_type(value, GeneratorType) else format_value(value)
 
-    def debugger(self) -> Callable[[Trace], None]:
-        return replay.debug
+
+def _local_states(model: ActorSystem, state: State) -> list[LocalState]:
+    numbers = state[list(model.variables).index("actor")]
+    return [model._tables.numbering.states[number] for number in numbers]
+
+
+class ActorAdvisor(Advisor):
+    refused_faults = frozenset({"hangs"})
+
+    model: ActorSystem
+
+    def idle_faults(self) -> dict[str, str]:
+        numbering = self.model._tables.numbering
+        reasons: dict[str, str] = {}
+        if not numbering.needs.timed:
+            reasons |= dict.fromkeys(("pauses", "delays", "drift"), "no actor has set a timer with ticks")
+        if not numbering.needs.reads_detector:
+            reasons["wrong_suspicions"] = "no actor has asked suspects()"
+        if not numbering.has_sent:
+            of_links = () if numbering.needs.reads_detector else ("partitions", "broken_links", "cut_links")
+            names = "losses", "duplicates", "order", "delays", *of_links
+            reasons |= dict.fromkeys(names, "no actor has sent a message")
+        return reasons
 
     def idle_remedy(self, usual: str) -> str:
         states = self.model._tables.behavior.states.values()
@@ -180,3 +197,18 @@ class ActorSubject(Subject):
         if self.model.parameters["duplicates"] < 0:
             return place, "Give duplicates= a number"
         return place, "Bound the links with room=2"
+
+
+class SubjectKind(NamedTuple):
+    """What the model class of an actor class is built from: its base class, its binder, and its facets."""
+
+    system_for: Callable[[type[Actor]], type[ActorSystem]]
+    binder_for: Callable[[ActorConfig], Binder]
+    facets: tuple[type[Facet], ...]
+
+
+ACTORS = SubjectKind(
+    system_for=lambda node_class: ActorSystem,
+    binder_for=lambda config: Binder(),
+    facets=(ActorTraits, ActorChecker, ActorRebinder, ActorReplayer, ActorCode, ActorWording, ActorAdvisor),
+)

@@ -240,7 +240,7 @@ def predicate_of(
     names = list(signature_of(function).parameters)
 
     def version(actor: Any) -> Any:
-        if actor is None or owner.__subject__() is None:
+        if actor is None or not owner.__has_own_modules__:
             return function
         return actor._runtime.version_of(function, names != ["self"])
 

@@ -2,16 +2,11 @@
 
 import os
 from collections.abc import Iterable, Mapping
-from importlib import import_module
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, ClassVar, cast
+from typing import Any, ClassVar, cast
 
 from conclave.language.party import Party
 from conclave.systems.actors.actor import Actor
-
-if TYPE_CHECKING:
-    from conclave.semantics.requests.subject import Subject
-
 
 SHARED_PARTY = "shared_directory"
 """The name under which a class with ``shared`` declares the party that holds the directory."""
@@ -55,6 +50,7 @@ class Program(Actor):
     """The variables of the program's own functions that have not returned, by ``"name"`` or ``"function.name"``."""
 
     __is_virtual__ = True
+    __has_own_modules__ = True
 
     def __init_subclass__(cls, **keywords: Any) -> None:
         if shared_directory(cls) is not None:
@@ -62,12 +58,6 @@ class Program(Actor):
         elif "shared" in vars(cls) and hasattr(cls, SHARED_PARTY):
             setattr(cls, SHARED_PARTY, None)
         super().__init_subclass__(**keywords)
-
-    @staticmethod
-    def __subject__() -> "type[Subject]":
-        # The subject needs this class, and the whole virtual machine, which a model of rules should not wait for.
-        kind: type[Subject] = import_module("conclave.systems.programs.subject").ProgramSubject
-        return kind
 
     def arguments(self) -> Iterable[object]:
         """Return the command line of the script, without its name."""

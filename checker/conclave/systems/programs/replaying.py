@@ -15,7 +15,7 @@ T = TypeVar("T")
 
 
 def replay_tuned(model: ProgramSystem, tuning: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
-    """See ``Subject.replaying``. The attempt begins again whenever the programs show a new need."""
+    """See ``Replayer.replaying``. The attempt begins again whenever the programs show a new need."""
     world = model._constants.world
     try:
         world.tune(tuning)

@@ -1,4 +1,9 @@
-"""Programs as the subject of a check."""
+"""Programs as the subject of a check: their implementation of each ``Facet``.
+
+Each program is an actor on a virtual machine, so these classes derive from those of actors. A configuration is bound
+for live runs at first, if it can be. The classes whose names begin with ``Live`` fit such a model, and bind it again
+for whatever needs its states. Start with ``ProgramChecker.check``.
+"""
 
 from __future__ import annotations
 
@@ -8,15 +13,18 @@ from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, cast
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.semantics.requests.subject import Advice, EngineCall
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.requests.checker import EngineCall
+from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.traces.narrator import Narrator
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.binding import rebind
@@ -25,7 +33,17 @@ from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.last_tick import withholding_partial_results
 from conclave.systems.actors.local import HiddenState
 from conclave.systems.actors.sandbox import Retuned, without_collector
-from conclave.systems.actors.subject import ActorSubject
+from conclave.systems.actors.subject import (
+    ActorAdvisor,
+    ActorChecker,
+    ActorCode,
+    ActorRebinder,
+    ActorReplayer,
+    ActorTraits,
+    ActorWording,
+    SubjectKind,
+    describe_assumptions,
+)
 from conclave.systems.programs import leaderless
 from conclave.systems.programs.behavior import ProgramBehavior
 from conclave.systems.programs.binder import ProgramBinder
@@ -66,41 +84,25 @@ _SPECULATIVE_MOVES = 1000
 """The steps of programs that reordering or explaining a live run may take."""
 
 
-class ProgramSubject(ActorSubject):
-    """Unmodified programs, each an actor on a virtual machine."""
-
-    can_explain_assertions = False
-    machine_version = 5  # raise it in each release that changes the states of programs
-    hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
-    system = ProgramSystem
+class ProgramTraits(ActorTraits):
     has_timeline = True
-    sizing_limits: ClassVar = {"threads": 1, "max_states": 5000}  # a process stays with the thread that began it
+    machine_version = 5  # raise it in each release that changes the states of programs
 
+
+class LiveTraits(ProgramTraits):
+    fits = LiveSystem
+    has_live_runs = True
+
+
+class ProgramChecker(ActorChecker):
     model: ProgramSystem
-    _search_world: World | None = None
-    """It is known even if time runs out before a model is bound in it."""
 
-    @classmethod
-    def of(cls, model: Model) -> ProgramSubject:
-        return LiveSubject(model) if isinstance(model, LiveSystem) else ProgramSubject(model)
-
-    @classmethod
-    def system_for(cls, node_class: type[Actor]) -> type[ProgramSystem]:
-        return leaderless.WITH_PROPERTY if limits_leaderless_time(node_class) else ProgramSystem
-
-    def left_out_by_default(self) -> dict[str, str]:
-        reasons = super().left_out_by_default()
-        if self.model._constants.leader_within is not None and UNLIMITED in (self.model.losses, self.model.duplicates):
-            reasons[leaderless.LEADER_WITHIN] = "it needs numbers for losses= and duplicates="
-        return reasons
-
-    @staticmethod
-    def binder_for(config: ActorConfig) -> Binder:
-        """Bind for live runs at first. That is quick, while a model for a search needs the steps of a warm-up."""
-        return LiveBinder() if can_run_live(config) else ProgramBinder()
+    def __init__(self, model: Model) -> None:
+        super().__init__(model)
+        self._rebinder = _rebinder_of(model)
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
-        obstacle = self.left_out_by_default().get(leaderless.LEADER_WITHIN)
+        obstacle = ProgramAdvisor(self.model).left_out_by_default().get(leaderless.LEADER_WITHIN)
         if obstacle and leaderless.LEADER_WITHIN in request.selection.names:
             raise UsageError(f"leader_within cannot be checked: {obstacle}")
 
@@ -110,7 +112,7 @@ class ProgramSubject(ActorSubject):
         missing = missing_servers(self.model._tables.behavior.config, worlds)
         notes = (*private_path_notes(worlds), *shared_port_notes(worlds), *result.notes)
         result = replace(result, warnings=(*result.warnings, *missing), notes=notes)
-        return with_remarks(result, [*worlds, *filter(None, [self._search_world])])
+        return with_remarks(result, [*worlds, *filter(None, [self._rebinder.search_world])])
 
     def _check(self, request: Request, engine: str, call: EngineCall) -> Run:
         return search_alone(request, partial(self._search, engine=engine, call=call))
@@ -119,14 +121,14 @@ class ProgramSubject(ActorSubject):
         if engine == POR:
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
         request = replace(request, threads=1)  # a process stays with the thread that began it
-        check = ActorCheck(call, self.describe_assumptions, has_live_runs)
+        check = ActorCheck(call, describe_assumptions, has_live_runs)
         search: Search = partial(check.check, engine=engine)
         if not request.is_bounded:
             request = withholding_partial_results(request)
             search = partial(search_far_enough, search=search)
 
         with interruptible(request.deadline):
-            model = self.for_search()
+            model = self._rebinder.for_search()
         while True:
             try:
                 with without_collector():
@@ -135,88 +137,9 @@ class ProgramSubject(ActorSubject):
                 with interruptible(request.deadline):
                     model = rebind(model)
 
-    def _idle_start_remedy(self) -> str:
-        return "no process sends anything or waits for time; check that the script or main starts the election"
 
-    def leaderless_cause(self) -> str:
-        return describe_leaderless(self.model._constants.world)
-
-    def leaderless_advice(self) -> Advice | None:
-        advice = super().leaderless_advice()
-        if advice is None or not (cause := self.leaderless_cause()):
-            return advice
-        if self.model._constants.world.unanswered_ports():
-            return Advice("correct the port, or add a Party that listens on it", advice.position)
-        return Advice(remedy_for(cause), advice.position)
-
-    def idle_faults(self) -> dict[str, str]:
-        return unnoticed_faults(self.model._constants.world, self.model.n)
-
-    def for_search(self) -> ProgramSystem:
-        return self.model
-
-    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
-        try:
-            with without_collector():
-                return super().for_single_runs(fit_sizes)
-        except Retuned:
-            return ProgramSubject(rebind(self.model)).for_single_runs(fit_sizes)
-
-    @contextmanager
-    def speculation(self) -> Iterator[None]:
-        """Give up the block if programs need a finer tick in it, or are refused: no reachable state has led to that."""
-        world = self.model._constants.world
-        tuning = deepcopy(vars(world))
-        try:
-            yield
-        except (Retuned, ModelMistake):
-            vars(world).update(tuning)
-
-    def replay_setup(self) -> dict[str, Any]:
-        return {"is_live": self.has_live_runs, **self.model._constants.world.tuning()}
-
-    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
-        return replay_tuned(self.model if setup.get("is_live") else self.for_search(), setup, attempt)
-
-    def networked_parties(self) -> Sequence[int]:
-        constants = self.model._constants
-        return [i for i in range(self.model.n, constants.size) if constants.is_networked[i]]
-
-    def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
-        return timeline_of(trace, everything)
-
-    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
-        now = max((moment.milliseconds for moment in moments_of(trace)), default=0)
-        return lambda value: format_quietly(self._format_value, value, now)
-
-    def variables_in(self, trace: Trace) -> set[str]:
-        return variables_of(trace)
-
-    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
-        return stepwise_timeline(trace, first)
-
-    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
-        clause = describe_step(self.model, rule, step)
-        if clause.process is None:
-            return "clock" if rule.name == "tick" else "network", clause.text
-        return self.model._tables.behavior.config.names[clause.process], clause.text
-
-    def explain_invariant(self, trace: Trace, prop: Property) -> str:
-        return explain_invariant(trace, prop)
-
-    def corrections_since(self, machine_version: int) -> dict[str, str]:
-        return corrections_since(machine_version, self.model)
-
-    def step_wording(self, trace: Trace) -> TimeWording:
-        return TimeWording(trace)
-
-
-class LiveSubject(ProgramSubject):
-    """Programs that are bound for live runs. Whatever needs their states binds them again."""
-
-    can_share_traces = False  # the steps count in the ticks of one world, and have seeds in place of choices
-    has_live_runs = True
-    max_reordered_steps = 20  # to try a step in another state, its process repeats its whole history
+class LiveChecker(ProgramChecker):
+    fits = LiveSystem
 
     model: LiveSystem
 
@@ -236,6 +159,46 @@ class LiveSubject(ProgramSubject):
         with without_collector():
             return RunThenProve(request, self.model).check(search)
 
+    def explain_growth(self, result: Run) -> Run:
+        return result  # there has been no search
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        return ProgramChecker(self._rebinder.for_search()).for_page(properties, call)
+
+
+class ProgramRebinder(ActorRebinder):
+    sizing_limits: ClassVar = {"threads": 1, "max_states": 5000}  # a process stays with the thread that began it
+
+    model: ProgramSystem
+    search_world: World | None = None
+    """The world that ``for_search`` has created. It is known even if time runs out before a model is bound in it."""
+
+    def for_search(self) -> ProgramSystem:
+        return self.model
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        try:
+            with without_collector():
+                return super().for_single_runs(fit_sizes)
+        except Retuned:
+            return ProgramRebinder(rebind(self.model)).for_single_runs(fit_sizes)
+
+
+class LiveRebinder(ProgramRebinder):
+    fits = LiveSystem
+
+    model: LiveSystem
+
+    def for_search(self) -> ProgramSystem:
+        live = live_behavior(self.model)
+        live.close()
+        config = ProgramConfig.of(live.config, World(live.config.values))
+        self.search_world = config.world
+        return rebind(self.model, ProgramBehavior(config, live.may_crash, live.modules), ProgramBinder())
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        return ProgramRebinder(self.for_search()).for_single_runs(fit_sizes)
+
     @contextmanager
     def preloaded(self) -> Iterator[None]:
         with without_collector():
@@ -245,21 +208,40 @@ class LiveSubject(ProgramSubject):
         finally:
             LiveBinder.template = None
 
-    def explain_growth(self, result: Run) -> Run:
-        return result  # there has been no search
 
-    def for_search(self) -> ProgramSystem:
-        live = live_behavior(self.model)
-        live.close()
-        config = ProgramConfig.of(live.config, World(live.config.values))
-        self._search_world = config.world
-        return rebind(self.model, ProgramBehavior(config, live.may_crash, live.modules), ProgramBinder())
+def _rebinder_of(model: Model) -> ProgramRebinder:
+    return cast(ProgramRebinder, Rebinder.of(model))
 
-    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
-        return ProgramSubject(self.for_search()).for_single_runs(fit_sizes)
 
-    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
-        return ProgramSubject(self.for_search()).for_page(properties, call)
+class ProgramReplayer(ActorReplayer):
+    model: ProgramSystem
+
+    @contextmanager
+    def speculation(self) -> Iterator[None]:
+        """Give up the block if programs need a finer tick in it, or are refused: no reachable state has led to that."""
+        world = self.model._constants.world
+        tuning = deepcopy(vars(world))
+        try:
+            yield
+        except (Retuned, ModelMistake):
+            vars(world).update(tuning)
+
+    def replay_setup(self) -> dict[str, Any]:
+        return {"is_live": isinstance(self.model, LiveSystem), **self.model._constants.world.tuning()}
+
+    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        model = self.model if setup.get("is_live") else _rebinder_of(self.model).for_search()
+        return replay_tuned(model, setup, attempt)
+
+
+class LiveReplayer(ProgramReplayer):
+    fits = LiveSystem
+    max_reordered_steps = 20  # to try a step in another state, its process repeats its whole history
+
+    model: LiveSystem
+
+    def confirm(self, trace: Trace) -> None:
+        """The steps of a live run were executed, and not looked up."""
 
     @contextmanager
     def speculation(self) -> Iterator[None]:
@@ -271,3 +253,96 @@ class LiveSubject(ProgramSubject):
                 yield
         finally:
             behavior.max_moves = math.inf
+
+
+class ProgramCode(ActorCode):
+    can_explain_assertions = False  # the test of an assertion may wait
+
+
+class ProgramWording(ActorWording):
+    hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
+
+    model: ProgramSystem
+
+    def variables_in(self, trace: Trace) -> set[str]:
+        return variables_of(trace)
+
+    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
+        now = max((moment.milliseconds for moment in moments_of(trace)), default=0)
+        return lambda value: format_quietly(self._format_value, value, now)
+
+    def networked_parties(self) -> Sequence[int]:
+        constants = self.model._constants
+        return [i for i in range(self.model.n, constants.size) if constants.is_networked[i]]
+
+
+class ProgramNarrator(Narrator):
+    model: ProgramSystem
+
+    def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
+        return timeline_of(trace, everything)
+
+    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
+        return stepwise_timeline(trace, first)
+
+    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
+        clause = describe_step(self.model, rule, step)
+        if clause.process is None:
+            return "clock" if rule.name == "tick" else "network", clause.text
+        return self.model._tables.behavior.config.names[clause.process], clause.text
+
+    def explain_invariant(self, trace: Trace, prop: Property) -> str:
+        return explain_invariant(trace, prop)
+
+    def step_wording(self, trace: Trace) -> TimeWording:
+        return TimeWording(trace)
+
+
+class ProgramAdvisor(ActorAdvisor):
+    model: ProgramSystem
+
+    def left_out_by_default(self) -> dict[str, str]:
+        reasons = super().left_out_by_default()
+        if self.model._constants.leader_within is not None and UNLIMITED in (self.model.losses, self.model.duplicates):
+            reasons[leaderless.LEADER_WITHIN] = "it needs numbers for losses= and duplicates="
+        return reasons
+
+    def idle_faults(self) -> dict[str, str]:
+        return unnoticed_faults(self.model._constants.world, self.model.n)
+
+    def _idle_start_remedy(self) -> str:
+        return "no process sends anything or waits for time; check that the script or main starts the election"
+
+    def leaderless_advice(self) -> Advice | None:
+        advice = super().leaderless_advice()
+        if advice is None or not (cause := self.leaderless_cause()):
+            return advice
+        if self.model._constants.world.unanswered_ports():
+            return Advice("correct the port, or add a Party that listens on it", advice.position)
+        return Advice(remedy_for(cause), advice.position)
+
+    def leaderless_cause(self) -> str:
+        return describe_leaderless(self.model._constants.world)
+
+    def corrections_since(self, machine_version: int) -> dict[str, str]:
+        return corrections_since(machine_version, self.model)
+
+
+def _system_for(node_class: type[Actor]) -> type[ProgramSystem]:
+    return leaderless.WITH_PROPERTY if limits_leaderless_time(node_class) else ProgramSystem
+
+
+def _binder_for(config: ActorConfig) -> Binder:
+    """Bind for live runs at first. That is quick, while a model for a search needs the steps of a warm-up."""
+    return LiveBinder() if can_run_live(config) else ProgramBinder()
+
+
+PROGRAMS = SubjectKind(
+    _system_for,
+    _binder_for,
+    facets=(
+        *(LiveTraits, LiveChecker, LiveRebinder, LiveReplayer),
+        *(ProgramTraits, ProgramChecker, ProgramRebinder, ProgramReplayer),
+        *(ProgramCode, ProgramWording, ProgramNarrator, ProgramAdvisor),
+    ),
+)

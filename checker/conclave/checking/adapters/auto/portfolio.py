@@ -26,9 +26,9 @@ from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.merging import merge
 from conclave.semantics.results.verdict import (
@@ -56,7 +56,7 @@ _RESERVED_SHARE = 0.08
 def has_endless_states(result: Run) -> bool:
     """Return whether something grows forever, in a model that the other engines can read."""
     is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    return is_unbounded and subject_of(result.model).has_editable_rules
+    return is_unbounded and Traits.of(result.model).has_editable_rules
 
 
 def entrants_for(request: Request) -> list[Entrant]:

@@ -22,9 +22,9 @@ from conclave.checking.engine import Engine
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 from conclave.language.classes.bytecode import is_user_class
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
 
@@ -101,7 +101,7 @@ class ExplorerEngine(Engine):
         from conclave.checking.adapters.explorer.tiers import check_in_tiers
 
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
-        if is_in_memory and subject_of(request.model).has_compiled_steps:
+        if is_in_memory and Traits.of(request.model).has_compiled_steps:
             return check_in_tiers(request, self._check)
         return self._check(request, None, None)
 
@@ -161,7 +161,7 @@ def _explore(
     has_figures = request.option(BOUNDS) or request.option(CHANCES)
     needs_graph = bool(chosen.temporal or has_figures)
     needs_all = bool(needs_graph or request.option(EXHAUSTIVE) or chosen.errors)
-    is_compiled = subject_of(request.model).has_compiled_steps
+    is_compiled = Traits.of(request.model).has_compiled_steps
 
     def report(exploration: Exploration, k: int) -> None:
         assert request.on_verdict is not None
@@ -189,7 +189,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     from conclave.engines.audit.by_coverage import audit_search
 
     chosen = request.selection
-    is_compiled = subject_of(request.model).has_compiled_steps
+    is_compiled = Traits.of(request.model).has_compiled_steps
     result = _state_results(exploration)
     if exploration.is_complete and tabled is not None:
         from conclave.engines.audit.unreached import unreached_lines

@@ -18,10 +18,10 @@ from conclave.checking.run_engine import check_with_open_sizes
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Option, Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -137,7 +137,7 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
     # Detecting symmetry takes longer than so short a search. If that fails, the reduced one reports the violations.
     attempt = replace(request, options={NO_SYMMETRY.name: True}, on_progress=watch, on_verdict=None)
     try:
-        if subject_of(request.model).has_compiled_steps:
+        if Traits.of(request.model).has_compiled_steps:
             result = ExplorerEngine().check_compiled(attempt, system)
         else:  # the first sizes of actors hardly ever suffice
             result = check_with_open_sizes(attempt, EXPLORER)

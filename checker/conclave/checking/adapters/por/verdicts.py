@@ -36,9 +36,9 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.network import fifo_networks
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.refutation import confirm_violation
@@ -81,7 +81,7 @@ class ReducedCheck:
         self._is_alone = is_alone
 
         model = request.model
-        self._is_compiled = subject_of(model).has_compiled_steps
+        self._is_compiled = Traits.of(model).has_compiled_steps
         self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
 

@@ -19,7 +19,7 @@ from typing import Any
 from conclave.command.reports.live.session import ExplorerSession
 from conclave.command.reports.page import live_page
 from conclave.language.diagnostics.warnings import warnings_of
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 
 HOST = "127.0.0.1"
 _MAX_REQUEST_BYTES = 1 << 20
@@ -162,7 +162,7 @@ def serve(session: ExplorerSession, title: str, summary: str, port: int, ready: 
     with LiveServer(session, title, summary, port) as server:
         ready(server.address)
         with suppress(KeyboardInterrupt):
-            if subject_of(session.model).has_timeline:
+            if Traits.of(session.model).has_timeline:
                 server.serve_in_this_thread()
             else:
                 server.serve_forever()

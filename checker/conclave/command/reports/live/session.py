@@ -23,8 +23,10 @@ from conclave.command.reports.trace_data import trace_data
 from conclave.language.diagnostics.warnings import ModelWarning, warnings_of
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_loop, format_position, printable, short_node_name
 
@@ -48,7 +50,6 @@ class ExplorerSession:
         self, model: Model, properties: Sequence[Property] = (), check: Callable[[], Run] | None = None
     ) -> None:
         self.model = model
-        self._subject = subject_of(model)
         self._simulator = StepSimulator(model)
 
         # A check has a lock of its own, so that the user can go on stepping while it runs.
@@ -63,7 +64,7 @@ class ExplorerSession:
 
     def handle(self, endpoint: str, request: Mapping[str, Any]) -> dict[str, Any]:
         """Dispatch a request. A ``ConclaveError`` becomes the response ``{"problem": message}``."""
-        with self._subject.speculation():
+        with Replayer.of(self.model).speculation():
             try:
                 return self.endpoints[endpoint](request)
             except ConclaveError as problem:
@@ -76,7 +77,7 @@ class ExplorerSession:
             return {
                 "initial": self._simulator.describe_initial_states(),
                 "predicates": list(self.predicates),
-                "places": [] if self._subject.has_timeline else StateTable(self.model).paths(),
+                "places": [] if Traits.of(self.model).has_timeline else StateTable(self.model).paths(),
                 "checks": self._check is not None,
             }
 
@@ -84,7 +85,7 @@ class ExplorerSession:
         with self._lock:
             trace = self._trace(request)
             caption = self._caption(trace)
-            if timeline := self._subject.stepwise_timeline(trace):
+            if timeline := Narrator.of(self.model).stepwise_timeline(trace):
                 return {"timeline": timeline_table(timeline, caption), "data": timeline_data(timeline)}
 
             flow = message_flow(trace)
@@ -103,7 +104,7 @@ class ExplorerSession:
 
             election = None
             if hasattr(type(self.model), "is_leader"):
-                with self._subject.speculation():
+                with Replayer.of(self.model).speculation():
                     election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
             return {
                 "possible": self._simulator.next_steps_json(trace),
@@ -154,7 +155,7 @@ class ExplorerSession:
         violated = [name for name in self._properties if self._has_value(name, False, trace.states[-1])]
         if violated:
             return f"✗ {', '.join(violated)} violated here"
-        if not self._subject.has_timeline:
+        if not Traits.of(self.model).has_timeline:
             return describe_loop(trace)
         if trace.loop_start in (None, len(trace)):
             return describe_loop(trace).capitalize()

@@ -22,10 +22,12 @@ from conclave.command.reports.text import trace_text
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.model import InitialKind, Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.absolute_counters import AbsoluteStepper, normalized_step_names, with_absolute_counters
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.replay import replay, trace_step
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
     doc_summary,
@@ -119,15 +121,14 @@ class StepSimulator:
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
         if verdict.short_qualifier:
             entry["qualifiers"] = printable(verdict.short_qualifier)
-        if verdict.trace is not None and subject_of(self.model).has_timeline:
+        if verdict.trace is not None and Traits.of(self.model).has_timeline:
             entry["timeline"] = trace_text(verdict.trace)
             return entry | self._repeated_json(verdict.trace)
         return entry | self.trace_json(verdict.trace)
 
     def _repeated_json(self, trace: Trace) -> dict[str, Any]:
         """Like ``trace_json``, for programs. Another binding of them may have other ticks and choices."""
-        subject = subject_of(self.model)
-        with subject.speculation(), suppress(UsageError):
+        with Replayer.of(self.model).speculation(), suppress(UsageError):
             own = replace(self.trace(0, trace.names), loop_start=trace.loop_start)
             if trace_text(own) == trace_text(trace):
                 return {"initial": 0, "steps": trace.names}
@@ -136,7 +137,7 @@ class StepSimulator:
     def next_steps_json(self, trace: Trace) -> list[dict[str, Any]]:
         """Describe the steps that are enabled at the end of a trace, with the counters that it has reached."""
         enabled = shown = self.enabled_steps(trace.states[-1])
-        if subject_of(self.model).has_timeline:
+        if Traits.of(self.model).has_timeline:
             return [self._entry_json(trace, step) for step in enabled]
         if self.model.counting:
             stepper = AbsoluteStepper(self.model)
@@ -147,7 +148,7 @@ class StepSimulator:
     def _entry_json(self, trace: Trace, step: TraceStep) -> dict[str, Any]:
         """Describe a step by the entry that it would add to the timeline."""
         longer = Trace(self.model, trace.initial, (*trace, replace(step, number=len(trace) + 1)))
-        timeline = subject_of(self.model).stepwise_timeline(longer, len(longer))
+        timeline = Narrator.of(self.model).stepwise_timeline(longer, len(longer))
         assert timeline is not None
         (entry,) = timeline.entries
         return {

@@ -29,8 +29,8 @@ from conclave.command.reports.sequence.frame import (
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, ArrowLine, Label, Point, truncate
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
 from conclave.command.reports.timeline.diagram import timeline_svg
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step
 
@@ -105,7 +105,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
     """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     styles = (*colors, "sequence/sequence.css")
-    if timeline := subject_of(trace.model).timeline(trace):
+    if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_svg(timeline, caption, styles)
 
     drawing = draw_sequence(message_flow(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))

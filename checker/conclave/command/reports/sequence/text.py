@@ -22,8 +22,8 @@ from conclave.command.reports.flow import (
 from conclave.command.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import describe_loop, format_content, format_step, printable, short_node_name
 
@@ -35,7 +35,7 @@ _ICONS = {"star": "★ ", "down": "✗ ", "": ""}
 
 def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozenset()) -> str:
     """Draw the diagram in ``width`` columns, falling back to a list of steps if the lanes do not fit."""
-    if timeline := subject_of(trace.model).timeline(trace):
+    if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_diagram(timeline, width)
 
     flow = message_flow(trace)

@@ -26,9 +26,10 @@ from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, parties, party_types
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.executed_lines import method_source
+from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
@@ -131,7 +132,6 @@ class ModelData:
         """``verdicts`` are precomputed results; the page checks the remaining properties itself."""
         self.system = system
         self.model = system.model
-        self.subject = subject_of(self.model)
         self.title = title
         left_out = inapplicable_properties(properties, system)
         pairs = zip(properties, system.predicates, strict=True)
@@ -181,7 +181,7 @@ class ModelData:
         model = self.model
         system = self.system
         table = StateTable(model)
-        rows = self._process_rows(table) if self.subject.has_timeline else table.rows
+        rows = self._process_rows(table) if Traits.of(self.model).has_timeline else table.rows
         simulator = StepSimulator(model)
         slots = self.printer.slots
         # One state beyond the limit shows whether there are more.
@@ -219,7 +219,7 @@ class ModelData:
         return {
             "name": printable(rule.name),
             "kind": rule.kind.value,
-            "doc": "" if self.subject.has_timeline else doc_summary(rule.doc),
+            "doc": "" if Traits.of(self.model).has_timeline else doc_summary(rule.doc),
             "action": rule.action.value,
             "stays": rule.is_delivery_optional,
             "beside": [is_checked_if_enabled(rule, scope) for scope in (Scope.QUIESCENT, Scope.STUCK)],
@@ -265,7 +265,7 @@ class ModelData:
         step = {"r": instance.rule, "a": texts, "v": values, "lane": about, "about": rule.subject}
 
         call = Step(rule.name, instance.arguments)
-        if clause := self.subject.describe_step(rule, call):
+        if clause := Narrator.of(self.model).describe_step(rule, call):
             step["who"], step["words"] = map(printable, clause)
         elif sides := partition_sides(self.model, rule, call):
             step["words"] = f"partition {sides}"

@@ -21,12 +21,13 @@ from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.property_selection import (
     state_properties,
     step_and_reachability_properties,
     temporal_properties,
 )
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
@@ -74,7 +75,7 @@ def standalone_page(
     unclaimed = unclaimed_properties(type(model))
     title = title_of(name, model)
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
-    model = subject_of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
+    model = Checker.of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
     system = compile_model(model, properties)
 
     limit = limit or MAX_INSTANCES
@@ -144,7 +145,7 @@ def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool =
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
 
-    if not subject_of(run.model).has_compiled_steps and not (run.figures and run.figures.complete):
+    if not Traits.of(run.model).has_compiled_steps and not (run.figures and run.figures.complete):
         embed_page = False  # The page cannot call Python for steps that the search never took.
     if run.in_other_instances:
         embed_page = False  # The page has the steps of one number of nodes.

@@ -20,8 +20,10 @@ from conclave.language.diagnostics.source_positions import (
 )
 from conclave.language.properties import Property
 from conclave.semantics.frontend.source import assertion_at, covers_line
-from conclave.semantics.requests.subject import subject_of
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.traces.author_code import AuthorCode
+from conclave.semantics.traces.replayer import Replayer
+from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.step_properties import EveryStep, Refinement
 from conclave.semantics.traces.trace import Trace
 
@@ -38,7 +40,7 @@ def with_false_parts(verdict: Verdict, prop: Property | None) -> Verdict:
     if verdict.trace.fault is None and (prop is None or _is_built_in(prop)):
         return verdict
     # The author's code may raise anything here, which must cost no more than this explanation.
-    with suppress(Exception), subject_of(verdict.trace.model).speculation(), redirect_stdout(io.StringIO()):
+    with suppress(Exception), Replayer.of(verdict.trace.model).speculation(), redirect_stdout(io.StringIO()):
         return replace(verdict, false_parts=_false_parts(verdict, verdict.trace, prop))
     return verdict
 
@@ -48,8 +50,8 @@ def _is_built_in(prop: Property) -> bool:
 
 
 def _false_parts(verdict: Verdict, trace: Trace, prop: Property | None) -> Conditions:
-    subject = subject_of(trace.model)
-    bases = (base for cls in subject.source_classes() for base in cls.__mro__)
+    author_code = AuthorCode.of(trace.model)
+    bases = (base for cls in author_code.source_classes() for base in cls.__mro__)
     files = {getattr(sys.modules.get(base.__module__), "__file__", None) for base in bases}
 
     def is_authors(file: str) -> bool:
@@ -57,26 +59,26 @@ def _false_parts(verdict: Verdict, trace: Trace, prop: Property | None) -> Condi
             return False
         return file in files or file.startswith(SHIPPED_DIRS) or not file.startswith((*LIBRARY_DIRS, "<frozen"))
 
-    evaluator = Evaluator(subject.value_formatter(trace), is_authors)
+    evaluator = Evaluator(StateWording.of(trace.model).value_formatter(trace), is_authors)
     prepare: _Preparation
     if trace.fault is not None:
-        prepare = partial(subject.prepared_step, trace[-1])
+        prepare = partial(author_code.prepared_step, trace[-1])
     elif prop is None or isinstance(prop.function, Refinement):
         return ()
     elif isinstance(prop.function, EveryStep):
         prepare = partial(_prepared_step_property, prop.function, trace)
     else:
-        prepare = partial(subject.prepared_property, prop, trace)
+        prepare = partial(author_code.prepared_property, prop, trace)
 
     if verdict.outcome is Outcome.MODEL_ERROR:
         position = verdict.position if trace.fault is None else trace.fault.position
-        if position is None or not is_authors(position.file) or not subject.can_explain_assertions:
+        if position is None or not is_authors(position.file) or not author_code.can_explain_assertions:
             return ()
         return _of_assertion(position, prepare, evaluator)
 
     assert prop is not None
     function = prop.function.method if isinstance(prop.function, EveryStep) else prop.function
-    code = subject.source_function(function).__code__
+    code = author_code.source_function(function).__code__
     if prop.is_witness or not evaluator.can_follow(code):
         return ()
     return _of_property((code.co_filename, code.co_firstlineno, code.co_name), prepare, evaluator)

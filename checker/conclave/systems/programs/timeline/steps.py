@@ -43,7 +43,7 @@ def describe_step(model: ProgramSystem, rule: Rule, step: Step) -> Clause:
 
 
 def stepwise_timeline(trace: Trace, first: int) -> Timeline:
-    """See ``Subject.stepwise_timeline``."""
+    """See ``Narrator.stepwise_timeline``."""
     return _StepwiseBuilder(trace, first).timeline()
 
 

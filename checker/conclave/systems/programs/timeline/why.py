@@ -13,7 +13,7 @@ from conclave.language.properties import Property
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.subject import subject_of
+from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.step_wording import StepWording
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.semantics.traces.trace import Trace
@@ -48,7 +48,7 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
     faults = [moment for moment in moments if moment.step.is_fault_of_environment]
     untested = {fault.number: fault for fault in faults[-_MAX_FAULTS:]}
     for fault in faults[-_MAX_FAULTS:] if len(trace) <= _MAX_STEPS else ():
-        with subject_of(model).speculation():
+        with Replayer.of(model).speculation():
             end = _Rerun(trace, prop).without(fault)
             del untested[fault.number]
             if end is not None:

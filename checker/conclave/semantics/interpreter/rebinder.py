@@ -1,0 +1,30 @@
+"""``Rebinder``: binds the configuration of a subject again, in the form that a task needs."""
+
+from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, ClassVar
+
+from conclave.language.data.sizes import with_large_sizes
+from conclave.language.model import Model
+from conclave.semantics.interpreter.subject import Facet
+
+
+class Rebinder(Facet):
+    sizing_limits: ClassVar[Mapping[str, Any]] = {}
+    """The fields of a ``Request`` that keep a search for sizes short."""
+
+    def for_search(self) -> Model:
+        """Return the model in a form whose states can be compared, and so searched."""
+        return self.model
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        """Return the model with sizes that no walk by hand exceeds. ``fit_sizes`` finds sizes by a short search."""
+        return with_large_sizes(self.model)
+
+    def fresh(self) -> Model:
+        """Return the same configuration without anything that a check has left in it."""
+        return self.model
+
+    def preloaded(self) -> AbstractContextManager[None]:
+        """Return a context in which forked processes bind this model with more faults sooner."""
+        return nullcontext()

@@ -1,0 +1,31 @@
+"""``Checker``: what a subject does before and after an engine answers a request about it.
+
+A model of rules needs nothing: the engines audit its compiled steps and replay its traces themselves.
+"""
+
+from collections.abc import Callable, Sequence
+
+from conclave.language.model import Model
+from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run
+
+EngineCall = Callable[[Request, str], Run]
+"""Runs the engine of this name, and enlarges open sizes until they suffice."""
+
+
+class Checker(Facet):
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        """Have an engine answer a request, then confirm its traces and audit its proofs.
+
+        Raise ``UsageError`` if the engine does not apply to this subject.
+        """
+        return call(request, engine)
+
+    def explain_growth(self, result: Run) -> Run:
+        """Add to the verdicts of an unfinished search what keeps growing, unless the engine has done so."""
+        return result
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        """Return the model in a form whose steps and ``properties`` a page can compute without Python."""
+        return self.model

@@ -1,0 +1,37 @@
+"""``AuthorCode``: the code of a subject as its author wrote it, for reports that show or execute its lines."""
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, ClassVar
+
+from conclave.language.model import Model
+from conclave.language.properties import Property
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.traces.trace import Trace, TraceStep
+
+
+class AuthorCode(Facet):
+    can_explain_assertions: ClassVar[bool] = True
+    """Whether the test of an assertion can be evaluated apart from its step."""
+
+    def source_classes(self) -> list[type]:
+        """Return the classes whose methods a report shows."""
+        return [type(self.model)]
+
+    def is_traced(self, base: type) -> bool:
+        """Return whether the lines of a step are also looked for in this base of a source class."""
+        return base not in Model.__mro__
+
+    def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        """Return the function of a property as its author wrote it."""
+        return function
+
+    def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
+        """Return a context with a function that executes the author's code of one step again."""
+        interpreter = Interpreter(self.model)
+        return nullcontext(lambda: interpreter.perform(step.before, step.step))
+
+    def prepared_property(self, prop: Property, trace: Trace) -> AbstractContextManager[Callable[[], object]]:
+        """Return a context with a function that executes the author's code of a state property at the end of a run."""
+        return nullcontext(lambda: Interpreter(self.model).evaluate(prop.function, trace.states[-1]))

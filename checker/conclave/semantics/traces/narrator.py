@@ -1,0 +1,39 @@
+"""``Narrator``: describes a run in seconds and lines of source, if the steps of a subject mean nothing to its author.
+
+Where it returns None, the caller describes the run in steps and variables.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
+
+if TYPE_CHECKING:
+    from conclave.language.model import Rule
+    from conclave.language.properties import Property
+    from conclave.language.steps import Step
+    from conclave.semantics.traces.timeline import Timeline
+    from conclave.semantics.traces.trace import Trace
+
+
+class Narrator(Facet):
+    def timeline(self, trace: Trace, everything: bool = False) -> Timeline | None:
+        return None
+
+    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline | None:
+        """Like ``timeline``, with exactly one entry for each step from number ``first`` on."""
+        return None
+
+    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str] | None:
+        """Return who takes a step and what it does, in the words of a timeline, but without its message."""
+        return None
+
+    def explain_invariant(self, trace: Trace, prop: Property) -> str | None:
+        """Return why a run violates an invariant."""
+        return None
+
+    def step_wording(self, trace: Trace) -> StepWording:
+        """Return the words for the steps of a run, in the terms in which the run is shown."""
+        return BY_NUMBER

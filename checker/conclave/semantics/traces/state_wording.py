@@ -1,0 +1,27 @@
+"""``StateWording``: which parts of a subject's state mean something to its author, and how their values read."""
+
+from collections.abc import Callable, Sequence
+from typing import Any, ClassVar
+
+from conclave.language.data.types import Type
+from conclave.language.data.values import TypeView, show_nested
+from conclave.language.model import Model
+from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.traces.trace import Trace
+
+
+class StateWording(Facet):
+    hidden_variables: ClassVar[frozenset[str]] = frozenset()
+    """Variables of the model that mean nothing to the author."""
+
+    def variables_in(self, trace: Trace) -> set[str]:
+        """Return the paths of the author's variables in a run."""
+        return set(self.model.variables)
+
+    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
+        """Return the function that formats values at the end of a run. It returns None for the model and for types."""
+        return lambda value: None if isinstance(value, Model | Type | TypeView | range) else show_nested(value)
+
+    def networked_parties(self) -> Sequence[int]:
+        """Return the parties that a partition divides, as it does the nodes."""
+        return ()

@@ -1,0 +1,25 @@
+"""Builds the model class of any actor class: on the virtual machine if it, or one of its parties, is a ``Program``."""
+
+from functools import lru_cache
+
+from conclave.language.model import Model
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.build import build_model_class, party_classes
+from conclave.systems.actors.subject import ACTORS
+from conclave.systems.programs.program import Program
+
+
+@lru_cache(maxsize=16)
+def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
+    """Return the models of a file's actor classes, except for classes that implement a party."""
+    parties = {party for cls in classes for party in party_classes(cls)}
+    return [model_class(cls) for cls in classes if cls not in parties]
+
+
+def model_class(cls: type[Actor]) -> type[Model]:
+    if not any(issubclass(member, Program) for member in (cls, *party_classes(cls))):
+        return build_model_class(cls, ACTORS)
+
+    from conclave.systems.programs.subject import PROGRAMS  # plain actors should not wait for the whole machine
+
+    return build_model_class(cls, PROGRAMS)
