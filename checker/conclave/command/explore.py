@@ -38,9 +38,9 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.interpreter.subject import Traits
-    from conclave.semantics.requests.property_selection import state_properties
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.election_properties import unclaimed_properties
+    from conclave.semantics.results.model_properties import state_properties
     from conclave.semantics.results.verdict import Run
 
     model = find_model(args.model)

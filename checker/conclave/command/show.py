@@ -19,10 +19,10 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.property_selection import state_properties, temporal_properties
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace

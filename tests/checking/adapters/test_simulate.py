@@ -23,8 +23,8 @@ from conclave.models.randomized import Randomized
 from conclave.semantics.interpreter import random_states
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.refutation import holds_at_end
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.replay import replay

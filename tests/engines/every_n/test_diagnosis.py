@@ -25,8 +25,8 @@ from conclave.engines.every_n.validation.compiled_instance import InstanceSize, 
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.swarm import random_run
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.results.failed_proof import FailedProof
+from conclave.semantics.results.model_properties import state_properties
 from conclave.specs.election import uniqueness
 from tests.random_cases import cases
 

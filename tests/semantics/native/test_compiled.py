@@ -25,8 +25,8 @@ from conclave.models.lamport import Lamport
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.native.compiled import NativeSystem, compile_native
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.transitions.evaluate_expr import evaluate, successors
 from conclave.semantics.transitions.system import CellState, TransitionSystem
 from tests.examples.coin import Greedy

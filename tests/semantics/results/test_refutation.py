@@ -9,7 +9,7 @@ from conclave import Map, Range, rule, when
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, told_by
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.refutation import confirm_violation, describe_violation
 from conclave.semantics.results.verdict import Outcome, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError, replay

@@ -36,12 +36,12 @@ from conclave.semantics.frontend.source import assignment_at, covers_line
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 from conclave.specs import election
-from conclave.systems.actors.last_tick import ends_at_last_tick
 
 _PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)

@@ -47,11 +47,11 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
-from conclave.systems.actors.last_tick import ends_at_last_tick
 
 MAX_CANDIDATES = 60
 MAX_WEAK_CANDIDATES = 12

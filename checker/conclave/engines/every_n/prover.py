@@ -49,8 +49,8 @@ from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_tally
 from conclave.language.model import Model
 from conclave.language.properties import Scope
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.model_properties import state_properties
 
 MIN_NODES = 3
 """Minimum size of the instances used for inference: two nodes and one more."""

@@ -17,9 +17,9 @@ from conclave.regression.suites.limits import gained_limits
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.property_selection import temporal_properties
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _LAST_MACHINE_WITHOUT_VACUITY = 3

@@ -68,8 +68,8 @@ from conclave.semantics.compiler.typed_values import (
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.interpreter.horizon import HORIZONS, at_horizon
-from conclave.semantics.requests.property_selection import step_and_reachability_properties
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.model_properties import step_and_reachability_properties
 from conclave.semantics.traces.starved_timeouts import must_expire, timeout_runs
 from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.transitions.execution_log import RuleExecution

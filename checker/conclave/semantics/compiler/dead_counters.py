@@ -14,7 +14,7 @@ from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.environment import never_returns
 from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
 from conclave.semantics.compiler.typed_values import constant
-from conclave.semantics.requests.property_selection import state_properties, temporal_properties
+from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, postorder
 from conclave.semantics.transitions.substitution import substitute
 

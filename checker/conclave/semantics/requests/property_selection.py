@@ -3,8 +3,7 @@
 import difflib
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from typing import TypeVar
+from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
 from conclave.language.diagnostics.mistakes import map_all
@@ -15,21 +14,20 @@ from conclave.language.properties import (
     LeftOut,
     Property,
     TemporalProperty,
-    invariants_of,
     lemmas_of,
-    temporal_of,
-    witnesses_of,
 )
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
-    election_properties,
     inapplicable_properties,
     normalize_property_name,
     unclaimed_properties,
 )
-from conclave.semantics.traces.step_properties import step_properties_of
-
-P = TypeVar("P", Property, TemporalProperty)
+from conclave.semantics.results.model_properties import (
+    disambiguate,
+    state_properties,
+    step_and_reachability_properties,
+    temporal_properties,
+)
 
 
 @dataclass(frozen=True)
@@ -66,7 +64,7 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     temporal = temporal_properties(model)
     states += step_and_reachability_properties(model)
     if names:
-        states += _disambiguate(model, lemmas_of(model))
+        states += disambiguate(model, lemmas_of(model))
 
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     selected, left_out = _select_names(model, valid, names)
@@ -109,34 +107,6 @@ def _select_names(model: Model, valid: Sequence[str], names: Sequence[str]) -> t
     inapplicable = inapplicable_properties(type(model))
     skipped = {name: reason for name, reason in inapplicable.items() if name in (*selected, *left_out)}
     return [name for name in selected if name not in skipped], left_out | skipped
-
-
-def state_properties(model: Model) -> list[Property]:
-    return [*election_properties(type(model))[0], *_disambiguate(model, invariants_of(model))]
-
-
-def step_and_reachability_properties(model: Model) -> list[Property]:
-    """Return the properties that engines search for like invariants, although no single state violates them."""
-    return _disambiguate(model, [*step_properties_of(model), *witnesses_of(model)])
-
-
-def temporal_properties(model: Model) -> list[TemporalProperty]:
-    return [*election_properties(type(model))[1], *_disambiguate(model, temporal_of(model))]
-
-
-def _disambiguate(model: Model, properties: Sequence[P]) -> list[P]:
-    """Rename a model's properties that clash with standard ones, as in ``own uniqueness``."""
-    states, temporal = election_properties(type(model))
-    taken = {NO_MODEL_ERROR.name} | {prop.name for prop in states} | {prop.name for prop in temporal}
-    unique = {prop.name for prop in properties} - taken
-
-    renamed = []
-    for prop in properties:
-        name = prop.name
-        while name in taken or (name != prop.name and name in unique):
-            name = f"own {name}"
-        renamed.append(replace(prop, name=name))
-    return renamed
 
 
 def _resolve_name(model: Model, names: Sequence[str], name: str) -> str:

@@ -6,9 +6,9 @@ from typing import NamedTuple
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.results.covering import covers
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 

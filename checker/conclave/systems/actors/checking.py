@@ -28,6 +28,7 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.last_tick import with_last_tick_named
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
@@ -36,7 +37,6 @@ from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
 from conclave.systems.actors.growth import probe_growth
-from conclave.systems.actors.last_tick import with_last_tick_named
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.predicates import always_none_error
 from conclave.systems.actors.replay import confirm

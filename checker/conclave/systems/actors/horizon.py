@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import origin_of
 from conclave.systems.actors.durations import longest_duration
@@ -12,7 +13,6 @@ from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     UNFINISHED,
-    ends_at_last_tick,
     last_tick_for,
     too_early,
     withhold,

@@ -4,14 +4,13 @@ Twice, since a lease has to expire, and the lease of the successor too.
 """
 
 import os
-from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import Position
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.last_tick import ends_at_last_tick
+from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 
 MAX_EXTENDED_TICK = 150
 """A search goes further only if ``last_tick`` is given."""
@@ -37,25 +36,6 @@ def too_early(last_tick: int, duration: str, position: Position | None, remedy: 
     place = f" ({os.path.basename(position.file)}:{position.line})" if position else ""
     problem = f"runs end at last_tick={last_tick}, before a duration of {duration}{place} has passed twice"
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept this bound with --bounded")
-
-
-def _is_last_tick(limit: Limit) -> bool:
-    """The compiler knows this bound only as a ``within`` in the model of actors, or in that of programs."""
-    return limit.text == "last_tick" or limit.text.startswith("now <= ")
-
-
-def with_last_tick_named(result: Run) -> Run:
-    def named(verdict: Verdict) -> Verdict:
-        limits = (replace(one, kind=LimitKind.LAST_TICK) if _is_last_tick(one) else one for one in verdict.limits)
-        return replace(verdict, extent=replace(verdict.extent, limits=tuple(limits)))
-
-    return replace(result, verdicts=tuple(map(named, result.verdicts)))
-
-
-def ends_at_last_tick(verdict: Verdict) -> bool:
-    """Return whether a later last tick could change a verdict."""
-    is_open = verdict.cause is Cause.HORIZON or (verdict.outcome is Outcome.HOLDS and not verdict.has_witness)
-    return is_open and any(map(_is_last_tick, verdict.limits))
 
 
 def withhold(result: Run, stop: Stop) -> Run:

@@ -29,6 +29,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.merging import merge
 from conclave.semantics.results.outage import NO_LIVE_LEADER, Outage
 from conclave.semantics.results.scope_text import Extent, Method
@@ -43,7 +44,7 @@ from conclave.semantics.results.verdict import (
     with_preamble,
 )
 from conclave.semantics.traces.trace import Trace
-from conclave.systems.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
+from conclave.systems.actors.last_tick import UNFINISHED, withhold
 from conclave.systems.actors.local import HiddenState
 from conclave.systems.programs.horizon import ends_too_early
 from conclave.systems.programs.leaderless import LEADER_WITHIN

@@ -5,10 +5,11 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, ends_at_last_tick, too_early, withhold
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, too_early, withhold
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
 

@@ -15,7 +15,7 @@ import pytest
 from conclave.command.reports.live.server import LiveServer
 from conclave.command.reports.live.session import ExplorerSession
 from conclave.language.properties import Property, Scope
-from conclave.semantics.requests.property_selection import state_properties
+from conclave.semantics.results.model_properties import state_properties
 from conclave.specs.election import uniqueness
 from tests.command.reports.examples import Hasty, Served, made_run, two_leaders
 

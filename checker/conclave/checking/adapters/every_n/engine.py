@@ -35,11 +35,11 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.expansion import is_timed
-from conclave.semantics.requests.property_selection import state_properties, temporal_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
+from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 

@@ -23,12 +23,12 @@ from conclave.language.timeouts.budget import budget_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
-from conclave.semantics.requests.property_selection import (
+from conclave.semantics.results.election_properties import unclaimed_properties
+from conclave.semantics.results.model_properties import (
     state_properties,
     step_and_reachability_properties,
     temporal_properties,
 )
-from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import count_initial

@@ -46,8 +46,8 @@ from conclave.language.properties import Property, Scope
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.conversion import describe_spread
 from conclave.semantics.interpreter.horizon import HORIZONS
-from conclave.semantics.requests.property_selection import state_properties
 from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.traces.absolute_counters import absolute_model
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas

@@ -1,0 +1,47 @@
+"""The properties that a model has, standard ones and its own, under the names that their verdicts bear."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import TypeVar
+
+from conclave.language.model import Model
+from conclave.language.properties import (
+    NO_MODEL_ERROR,
+    Property,
+    TemporalProperty,
+    invariants_of,
+    temporal_of,
+    witnesses_of,
+)
+from conclave.semantics.results.election_properties import election_properties
+from conclave.semantics.traces.step_properties import step_properties_of
+
+P = TypeVar("P", Property, TemporalProperty)
+
+
+def state_properties(model: Model) -> list[Property]:
+    return [*election_properties(type(model))[0], *disambiguate(model, invariants_of(model))]
+
+
+def step_and_reachability_properties(model: Model) -> list[Property]:
+    """Return the properties that engines search for like invariants, although no single state violates them."""
+    return disambiguate(model, [*step_properties_of(model), *witnesses_of(model)])
+
+
+def temporal_properties(model: Model) -> list[TemporalProperty]:
+    return [*election_properties(type(model))[1], *disambiguate(model, temporal_of(model))]
+
+
+def disambiguate(model: Model, properties: Sequence[P]) -> list[P]:
+    """Rename a model's properties that clash with standard ones, as in ``own uniqueness``."""
+    states, temporal = election_properties(type(model))
+    taken = {NO_MODEL_ERROR.name} | {prop.name for prop in states} | {prop.name for prop in temporal}
+    unique = {prop.name for prop in properties} - taken
+
+    renamed = []
+    for prop in properties:
+        name = prop.name
+        while name in taken or (name != prop.name and name in unique):
+            name = f"own {name}"
+        renamed.append(replace(prop, name=name))
+    return renamed
