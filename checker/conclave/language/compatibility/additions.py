@@ -42,11 +42,13 @@ class Addition:
     """Names that a class gained together. A model can also opt in by passing ``keyword`` to ``@rule``.
 
     is_observer: whether the names are methods for models to override, which only the properties call.
+    is_overridable: False if no subclass of the owner is written by hand, so that no clash is meant as an override.
     """
 
     names: tuple[str, ...]
     keyword: str | None
     is_observer: bool = False
+    is_overridable: bool = True
     owner: type = object
     flag: str = ""
 
@@ -65,9 +67,9 @@ class Addition:
         return {name: sub for sub in reversed(self.user_classes(cls)) for name in self.names if name in vars(sub)}
 
 
-def added(*names: str, keyword: str | None = None, is_observer: bool = False) -> bool:
+def added(*names: str, keyword: str | None = None, is_observer: bool = False, is_overridable: bool = True) -> bool:
     """Declare that a base class gained ``names`` after a release. The value is whether a model inherits them."""
-    return cast(bool, Addition(names, keyword, is_observer))
+    return cast(bool, Addition(names, keyword, is_observer, is_overridable))
 
 
 def additions_of(cls: type) -> list[Addition]:
@@ -235,11 +237,7 @@ def reject_unused_parameters(model: Any, bounds: Sequence[str | None]) -> None:
 
 def addition_warnings(cls: type) -> Iterator[ModelWarning]:
     """Warn about each name that is treated as the model's own although it may be meant as an override."""
-    # A program overrides nothing, and its code that reads a parameter is no part of the model's class.
-    of_models = (
-        one for one in withdrawn_additions(cls) if not one.owner.__module__.startswith("conclave.systems.programs.")
-    )
-    for addition in of_models:
+    for addition in (one for one in withdrawn_additions(cls) if one.is_overridable):
         clashes = addition.clashes_in(cls)
         for name, sub in clashes.items():
             inherited = f"{addition.owner.__name__}.{name}"

@@ -28,10 +28,10 @@ NEWEST = added("newest")
 DELETE_AT = added("delete_at")
 
 # systems/programs/links.py
-TCP_TIMEOUT = added("tcp_timeout")
+TCP_TIMEOUT = added("tcp_timeout", is_overridable=False)
 
 # systems/programs/model.py
-HASH_SEEDS = added("hash_seeds")
-RANDOM_OPTIONS = added("random_options")
-SKEW = added("skew")
-PREEMPTIONS = added("preemptions", "preemption", "preempting")
+HASH_SEEDS = added("hash_seeds", is_overridable=False)
+RANDOM_OPTIONS = added("random_options", is_overridable=False)
+SKEW = added("skew", is_overridable=False)
+PREEMPTIONS = added("preemptions", "preemption", "preempting", is_overridable=False)

@@ -12,7 +12,7 @@ from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
-from conclave.language.rules import RuleKind
+from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.results.limits import Limit, describe_bounds
 
@@ -176,10 +176,13 @@ def has_budget(model: Model, rule: Rule) -> bool:
 
 def belongs_to_environment(rule: Rule) -> bool:
     """Return whether the rule comes from a mix-in or a link, rather than from the algorithm."""
-    shared: tuple[str, ...] = ("conclave.language.", "conclave.systems.programs.links")
-    if rule.kind is RuleKind.FAULT:  # the other rules of actors and programs stand for the user's handlers
-        shared += ("conclave.systems.actors.", "conclave.systems.programs.")
-    return rule.function is None or rule.function.__module__.startswith(shared)
+    if rule.function is None or rule.function.__module__.startswith("conclave.language."):
+        return True
+    module = rule.function.__module__
+    is_built_in = module.startswith("conclave.") and not module.startswith(("conclave.models.", "conclave.specs."))
+    # Some built-in rules of actors and programs stand for the user's handlers and timers.
+    is_for_user_code = rule.kind is not RuleKind.FAULT and (rule.is_node_step or rule.timing is Timing.TICK)
+    return is_built_in and not is_for_user_code
 
 
 def describe_scope(model: Model, extent: Extent | None = None) -> str:
