@@ -8,6 +8,8 @@ from hypothesis import strategies as st
 
 from conclave.semantics.requests.progress import RATE_WINDOW_SECONDS, RateMeter
 
+pytestmark = pytest.mark.quick
+
 
 def test_a_pause_does_not_stop_it() -> None:
     rate = RateMeter(10.0)

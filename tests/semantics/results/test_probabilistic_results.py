@@ -8,6 +8,8 @@ import pytest
 
 from conclave.semantics.results.probabilistic_results import Value
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize(
     ("low", "high", "words"),

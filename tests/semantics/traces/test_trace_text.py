@@ -10,6 +10,8 @@ import pytest
 from conclave.language.data.types import EnumType, IntType, OptionalType, RecordType
 from conclave.semantics.traces.trace_text import format_value, printable
 
+pytestmark = pytest.mark.quick
+
 
 class Kind(Enum):
     ASK = 0

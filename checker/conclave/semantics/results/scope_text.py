@@ -1,4 +1,9 @@
-"""Describes the scope of a verdict: the number of nodes, and which faults can occur how often."""
+"""Describes the scope of a verdict: the number of nodes, and which faults can occur how often.
+
+An engine states in an ``Extent`` how it covered the runs, and what it left out. ``describe_scope`` joins that with
+the parameters of the model. A parameter is described as a budget of faults only if the fault exists and obeys it: a
+model may have replaced the rule, or use the name for something else.
+"""
 
 from dataclasses import dataclass
 from enum import Enum

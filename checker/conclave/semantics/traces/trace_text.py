@@ -1,4 +1,9 @@
-"""Formats nodes, messages, steps and values, in the same way for all reports."""
+"""Formats nodes, messages, steps and values, in the same way for all reports.
+
+A value is shown by its declared type. Names and values come from the model, so they pass through ``printable``, which
+escapes control characters. What cannot matter to the reader is left out, such as counters of faults. To find the
+initial values that do matter, ``needed_values`` executes the steps of a run again with other values.
+"""
 
 import inspect
 import re
