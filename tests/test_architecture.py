@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -42,6 +42,17 @@ CONTENT = ("models", "specs")
 FRONT_DOORS = ("__init__", "__main__", "errors", "actors")
 """Public import paths, which only forward."""
 
+CIRCLES_FOR_TYPES = {
+    ("engines.every_n.translation.", "engines.every_n.translation.translator"): (
+        "The translator and the functions for its kinds of nodes call each other, as expressions nest."
+    ),
+    ("engines.search.search", "engines.search.memory.memory_search"): (
+        "Any search can be asked for its states in memory, which only this kind of search has."
+    ),
+    ("specs.proofs.", "models."): "A proof continues the class of its model, which loads it.",
+}
+"""Imports that close a circle for type checkers alone: how the names of both modules begin, and the reason."""
+
 MAP = (TOP / "ARCHITECTURE.md").read_text()
 
 pytestmark = pytest.mark.quick
@@ -54,11 +65,32 @@ class Module(NamedTuple):
     docstring: str
     imports: frozenset[str]
     """The dotted names that it may import, wherever in it, and in whatever way."""
+    imports_at_run_time: frozenset[str]
+    """Those that are not only for type checkers."""
 
 
-def imported_names(tree: ast.Module, own: str) -> Iterator[str]:
+def is_dynamic_import(node: ast.AST) -> bool:
+    return isinstance(node, ast.Call) and ast.unparse(node.func) in ("import_module", "importlib.import_module")
+
+
+def only_compared(nodes: list[ast.AST]) -> set[ast.AST | None]:
+    """Return the operands of comparisons, and the keys of dictionaries if the module imports nothing by name."""
+    operands = {one for node in nodes if isinstance(node, ast.Compare) for one in (node.left, *node.comparators)}
+    if any(map(is_dynamic_import, nodes)):
+        return {*operands}
+    return {*operands, *(key for node in nodes if isinstance(node, ast.Dict) for key in node.keys)}
+
+
+def only_for_types(nodes: list[ast.AST]) -> set[ast.AST]:
+    blocks = (
+        node.body for node in nodes if isinstance(node, ast.If) and getattr(node.test, "id", "") == "TYPE_CHECKING"
+    )
+    return {statement for block in blocks for statement in block}
+
+
+def imported_names(nodes: list[ast.AST], own: str) -> Iterator[str]:
     """A string that is a name of ours counts as an import, unless it ends with a dot and so is only a prefix."""
-    for node in ast.walk(tree):
+    for node in nodes:
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom):
@@ -66,7 +98,7 @@ def imported_names(tree: ast.Module, own: str) -> Iterator[str]:
             yield from (f"{node.module}.{alias.name}" for alias in node.names)
         elif isinstance(node, ast.Constant) and re.fullmatch(r"conclave(\.\w+)+", str(node.value)):
             yield str(node.value)
-        elif isinstance(node, ast.Call) and ast.unparse(node.func) in ("import_module", "importlib.import_module"):
+        elif isinstance(node, ast.Call) and is_dynamic_import(node):
             yield from (computed_name(name, own) for name in node.args if isinstance(name, ast.JoinedStr))
 
 
@@ -83,7 +115,11 @@ def computed_name(name: ast.JoinedStr, own: str) -> str:
 def module_of(file: str, text: str) -> tuple[str, Module]:
     name = ".".join(["conclave", *file.removesuffix(".py").split("/")]).removesuffix(".__init__")
     tree = ast.parse(text)
-    return name, Module(file, text, ast.get_docstring(tree) or "", frozenset(imported_names(tree, name)))
+    nodes = list(ast.walk(tree))
+    for_types = only_for_types(nodes)
+    at_run_time = frozenset(imported_names([*{*nodes} - only_compared(nodes) - for_types], name))
+    imports = at_run_time.union(imported_names([*for_types], name))
+    return name, Module(file, text, ast.get_docstring(tree) or "", imports, at_run_time)
 
 
 @cache
@@ -140,10 +176,44 @@ def test_imports_point_one_way() -> None:
     assert [f"{low} imports {high}" for low, high in edges if ranks[high] > ranks[low]] == []
 
 
+def circles_without(known: dict[str, Module], excused: Iterable[tuple[str, str]]) -> list[list[str]]:
+    """Return the circles that remain without the ``excused`` imports for types."""
+    known = dict(known)
+    for importer, imported in excused:
+        for name, module in known.items():
+            if name.startswith(f"conclave.{importer}"):
+                others = {one for one in module.imports if not one.startswith(f"conclave.{imported}")}
+                known[name] = module._replace(imports=module.imports_at_run_time | others)
+
+    known.pop("conclave", None)  # models import their names from it, and it loads nothing until it is asked
+    return circles_in(graph_of(known))
+
+
 def test_no_modules_import_each_other_in_a_circle() -> None:
-    graph = import_graph().copy()
-    graph.remove_node("conclave")  # models import their names from it, and it loads nothing until it is asked
-    assert circles_in(graph) == []
+    assert circles_without(modules(), CIRCLES_FOR_TYPES) == []
+
+
+@pytest.mark.parametrize("circle", CIRCLES_FOR_TYPES, ids=" to ".join)
+def test_a_listed_circle_for_types_still_exists(circle: tuple[str, str]) -> None:
+    assert circles_without(modules(), CIRCLES_FOR_TYPES.keys() - {circle}) != []
+
+
+@pytest.mark.parametrize(
+    ("closing", "is_circle"),
+    [
+        ("if TYPE_CHECKING:\n    import conclave.wing.high", False),
+        ("if TYPE_CHECKING:\n    import conclave.wing.high\nelse:\n    import conclave.wing.high", True),
+        ("def later():\n    import conclave.wing.high", True),
+    ],
+)
+def test_a_circle_for_types_excuses_no_import_at_run_time(closing: str, is_circle: bool) -> None:
+    known = dict([module_of("wing/high.py", "from conclave.wing import low"), module_of("wing/low.py", closing)])
+    assert bool(circles_without(known, [("wing.low", "wing.high")])) == is_circle
+
+
+@pytest.mark.parametrize("text", ["'conclave.wing.high' in sys.modules", "GAINED = {'conclave.wing.high': 1}"])
+def test_a_name_that_is_only_compared_is_no_import(text: str) -> None:
+    assert module_of("wing/low.py", text)[1].imports == set()
 
 
 @pytest.mark.parametrize(
@@ -153,6 +223,7 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
         "if TYPE_CHECKING:\n    import conclave.wing.high",
         "import_module('conclave.wing.high').name",
         "HIGH = 'conclave.wing.high'",
+        "for name in {'conclave.wing.high': 1}:\n    import_module(name)",
         "import_module(f'{__package__}.high')",
         "import_module(f'conclave.wing.{name}')",
     ],

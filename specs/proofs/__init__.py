@@ -14,12 +14,9 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.annotations import copy_annotations
+from conclave.specs.ends import ENDS, ENDS_AFTER_CRASHES
 
-ENDS = ("termination", "agreement", "no stuck state")
-"""The properties that follow from the termination argument of an election."""
-
-ENDS_AFTER_CRASHES = (*ENDS, "no dead leader", "recovery")
-"""The same if the argument covers crashes."""
+__all__ = ["ENDS", "ENDS_AFTER_CRASHES", "ProofIn"]
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave import lemma, measure
-from conclave.specs.proofs import ENDS_AFTER_CRASHES
+from conclave.specs.ends import ENDS_AFTER_CRASHES
 
 if TYPE_CHECKING:
     from conclave.models.bully import Bully, Kind, Phase

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave import lemma, measure
-from conclave.specs.proofs import ENDS
+from conclave.specs.ends import ENDS
 
 if TYPE_CHECKING:
     from conclave.models.chang_roberts import ChangRoberts, Status

@@ -45,8 +45,7 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.command.main import build_parser
-
+    """Show the topic. A command without a page shows its options, which ``args.build_parser`` knows."""
     topic = " ".join(args.topic).lower()
     if not topic:
         width = max(len(page.topic) for page in pages())
@@ -54,7 +53,7 @@ def run(args: argparse.Namespace) -> int:
         print("\nconclave help TOPIC shows a page, or the section about any word; conclave COMMAND --help the options.")
         return EXIT_OK
 
-    _, commands = build_parser()
+    _, commands = args.build_parser()
     if topic in commands and all(page.topic != topic for page in pages()):
         commands[topic].print_help()
         return EXIT_OK

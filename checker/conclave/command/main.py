@@ -102,6 +102,8 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
     names = [command] if command in _MODULES else list(_MODULES)
     for name in names:
         import_module(f"conclave.command.{_MODULES[name]}").add_to(commands)
+    if "help" in names:
+        commands.choices["help"].set_defaults(build_parser=build_parser)
     return top, commands.choices
 
 

@@ -17,9 +17,10 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and, node_name, printable
 from conclave.systems.logs.elections import FailedElection
-from conclave.systems.logs.event import Event, Line, Logs
+from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation
 from conclave.systems.logs.leaders import LeaderPeriod
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.rules import Breach
 from conclave.systems.logs.step_matcher import StuckEvent
 

@@ -9,7 +9,7 @@ from enum import Enum
 from functools import cached_property
 from itertools import permutations
 from types import FunctionType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.referenced_names import is_mentioned, names_in
@@ -32,9 +32,6 @@ from conclave.language.data.values import CollectionView, MapView, Slot, to_plai
 from conclave.language.params import UNLIMITED
 from conclave.language.party import merge_endpoint_types
 from conclave.language.steps import Message
-
-if TYPE_CHECKING:
-    from conclave.language.model import Model
 
 K = TypeVar("K")
 T = TypeVar("T")
@@ -253,10 +250,19 @@ def monotonic_query_error(network: str, operation: str) -> tuple[str, str]:
     )
 
 
+class NetworkOwner(Protocol):
+    """What a network needs of its model."""
+
+    networks: dict[str, Links]
+    _sent: list[Message]
+
+    def gets_through(self, source: Any, target: Any) -> bool: ...
+
+
 class NetworkView:
     """The operations of ``Network`` on the links of one state."""
 
-    def __init__(self, model: Model, name: str, slot: Slot) -> None:
+    def __init__(self, model: NetworkOwner, name: str, slot: Slot) -> None:
         self._model = model
         self._name = name
         self._links = model.networks[name]

@@ -11,6 +11,7 @@ from conclave.base.errors import Disabled
 from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
 from conclave.language.data.domains import Domain, as_domain, finite_domain
 from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.network import Network
 from conclave.language.steps import are_bounds_lifted, exceed_bound
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -186,8 +187,6 @@ def receive(
     prompt: messages are faster than timers. Time does not pass while one is deliverable.
     may_hang: as in ``rule``.
     """
-    from conclave.language.network import Network
-
     if not isinstance(network, Network):
         description = f"a {type(network).__name__}" if isinstance(network, Domain) else repr(network)
         raise mistake_here(f"@receive is given {description}, not a network", "write @receive(net), net = Network(...)")

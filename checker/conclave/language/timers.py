@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
+from typing import Any, Protocol, TypeVar, cast, overload
 
 from conclave.base.errors import ModelMistake
 from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
@@ -17,9 +17,6 @@ from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.rules import when
-
-if TYPE_CHECKING:
-    from conclave.language.model import Model
 
 K = TypeVar("K")
 
@@ -64,6 +61,14 @@ class TimerLeaf:
     clock: Plain
 
 
+class TimedModel(Protocol):
+    """What timers need of a bound model: where they are, and the state in which they count down."""
+
+    variables: dict[str, Type]
+    _timers: list[TimerLeaf]
+    _state: dict[str, Plain]
+
+
 def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Mapping[str, Type]) -> list[TimerLeaf]:
     """Return all timers of a model; raise ``ModelMistake`` for one inside a type in which it cannot run."""
     nodes = [vars(base)["Node"] for base in cls.__mro__ if "Node" in vars(base)]
@@ -88,7 +93,7 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
     return timers
 
 
-def bound_timers(model: Model) -> Sequence[TimerLeaf]:
+def bound_timers(model: TimedModel) -> Sequence[TimerLeaf]:
     """Return the timers of a bound model."""
     return model._timers
 
@@ -119,22 +124,22 @@ def _timer_leaves(typ: Type) -> Iterator[bool]:
 # Timer operations of the built-in rules. The compiler treats these functions as intrinsics.
 
 
-def runs(model: Model, *clock: Plain) -> bool:
+def runs(model: TimedModel, *clock: Plain) -> bool:
     """Return whether any timer is running, optionally only on the given clock."""
     return any(_remaining(model, timer) > 0 for timer in model._timers if not clock or timer.clock == clock[0])
 
 
-def count_down(model: Model, *clock: Plain) -> None:
+def count_down(model: TimedModel, *clock: Plain) -> None:
     """Decrement every running timer, optionally only those on the given clock."""
     _pass_ticks(model, 1, [timer for timer in model._timers if not clock or timer.clock == clock[0]])
 
 
-def skip_ticks(model: Model, ticks: int) -> None:
+def skip_ticks(model: TimedModel, ticks: int) -> None:
     """Count down so many times. This is no intrinsic: only the interpreter can take a step that calls it."""
     _pass_ticks(model, ticks, model._timers)
 
 
-def _pass_ticks(model: Model, ticks: int, timers: Sequence[TimerLeaf]) -> None:
+def _pass_ticks(model: TimedModel, ticks: int, timers: Sequence[TimerLeaf]) -> None:
     state = model._state
     for variable, group in groupby(timers, key=attrgetter("variable")):
         typ = model.variables[variable]
@@ -146,11 +151,11 @@ def _pass_ticks(model: Model, ticks: int, timers: Sequence[TimerLeaf]) -> None:
             state[variable] = typ.join(leaves)
 
 
-def _remaining(model: Model, timer: TimerLeaf) -> int:
+def _remaining(model: TimedModel, timer: TimerLeaf) -> int:
     return int(model.variables[timer.variable].split(model._state[timer.variable])[timer.leaf])
 
 
-def tick(model: Model) -> None:
+def tick(model: TimedModel) -> None:
     """Time passes: every timer that runs goes down by one."""
     when(runs(model))
     count_down(model)

@@ -14,7 +14,8 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.absolute_counters import absolute_model
-from conclave.systems.logs.event import Event, Line, Logs
+from conclave.systems.logs.event import Event, Logs
+from conclave.systems.logs.log_line import Line
 
 
 def told_run(bound: Model, random: Random, steps: int, variables: tuple[str, ...] = ()) -> Logs:

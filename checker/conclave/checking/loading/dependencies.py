@@ -23,7 +23,7 @@ from types import ModuleType
 
 from conclave.checking.loading.corrections import corrections_of
 from conclave.checking.loading.sibling_modules import has_stale_bytecode, is_user_module, sibling_module
-from conclave.engines.search.persistence import SourceInfo
+from conclave.engines.search.source_info import SourceInfo
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import Model
 

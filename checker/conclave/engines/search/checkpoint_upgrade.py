@@ -11,7 +11,7 @@ import hashlib
 from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -22,14 +22,12 @@ from conclave.engines.search.disk.disk_search import unscrambled
 from conclave.engines.search.disk.files import RowFile, Words
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import LabelKinds
+from conclave.engines.search.source_info import SourceInfo
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.successors import successors
-
-if TYPE_CHECKING:
-    from conclave.engines.search.persistence import SourceInfo
 
 MAX_REPEATED_TRANSITIONS = 2_000_000
 """A search up to this size is repeated rather than trusted, which takes less than a second."""

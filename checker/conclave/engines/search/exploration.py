@@ -123,10 +123,12 @@ class Exploration:
     @cached_property
     def sample_search(self) -> MemorySearch | None:
         """A search to draw states from: this one, or its first levels again if it is on disk or on a cluster."""
+        from conclave.engines.search.memory.memory_search import start_search
+
         with suppress(MemoryError):
             if self.has_random_access:
                 return self.search.all_in_memory
-            search = self.problem.search(_SAMPLE_BYTES, threads=1)
+            search = start_search(self.problem, _SAMPLE_BYTES, threads=1)
             while search.transitions < _SAMPLE_TRANSITIONS and search.advance(_FIRST_SLICE) is SearchStatus.RUNNING:
                 pass
             return search
@@ -208,6 +210,7 @@ def explore(
 
     # LLVM may still be compiling in another thread, so these imports overlap with it.
     from conclave.engines.search.background_compile import BackgroundCompile
+    from conclave.engines.search.memory.memory_search import start_search
     from conclave.engines.search.memory.sleep_sets import footprints_of
     from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
@@ -226,7 +229,9 @@ def explore(
         assert footprints is not None
         driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
-        new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
+        new_search = partial(
+            start_search, problem, request.memory, request.threads, footprints, decided_after, for_graph
+        )
         if may_reduce and not tabled:
             driver = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
         else:

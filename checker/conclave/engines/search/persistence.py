@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
+
+from conclave.engines.search.source_info import SourceInfo
 
 if TYPE_CHECKING:
     from conclave.engines.search.cluster.fault_tolerant_search import FaultTolerantSearch
@@ -24,20 +25,6 @@ CHECKPOINT_SECONDS = 60.0
 
 
 @dataclass(frozen=True)
-class SourceInfo:
-    """Facts about a model's source, for validating checkpoints. By default, nothing is known.
-
-    digest: hash of the code; empty if the model depends on more than its source.
-    edited_at: the latest modification time of the user's files.
-    corrected_after: the releases in which a shipped model that it uses had different steps.
-    """
-
-    digest: str = ""
-    edited_at: float = math.inf
-    corrected_after: frozenset[str] = frozenset()
-
-
-@dataclass(frozen=True)
 class Persistence:
     """The directories of a resumable search. At least one is required.
 
@@ -48,7 +35,7 @@ class Persistence:
     disk: Path | None = None
     checkpoint: Path | None = None
     every: float = CHECKPOINT_SECONDS
-    source: SourceInfo = SourceInfo()
+    source: SourceInfo = field(default_factory=SourceInfo)
 
     def begin(
         self,
@@ -101,7 +88,7 @@ class OnCluster:
     address: str
     checkpoint: Path | None = None
     every: float = 10.0
-    source: SourceInfo = SourceInfo()
+    source: SourceInfo = field(default_factory=SourceInfo)
 
     def begin(
         self,

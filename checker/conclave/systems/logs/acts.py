@@ -8,10 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from conclave.systems.logs.event import Line
+from conclave.systems.logs.log_line import Line
 
 
 class ActKind(Enum):

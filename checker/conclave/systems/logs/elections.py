@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.event import Line
+from conclave.systems.logs.log_line import Line
 
 NO_RESPONSE = "did not answer"
 _GRANTED = "granted a pre-vote"

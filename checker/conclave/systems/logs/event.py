@@ -8,36 +8,10 @@ from math import inf
 from typing import Any
 
 from conclave.systems.logs.acts import Evidence
+from conclave.systems.logs.log_line import Line
 
 UNSPECIFIED: Any = object()
 """Marks that the log does not say which message, if any, a step received or sent."""
-
-
-@dataclass(frozen=True)
-class Line:
-    """A line of a log, numbered from 1.
-
-    message: the program's own text, without wrappers.
-    time: seconds; 0 if the line has no timestamp.
-    clock: the time of day as written.
-    origin: the container, pod or host that the line names.
-    fields: the fields of a structured log.
-    is_malformed: whether the line contains an object that cannot be parsed.
-    """
-
-    file: str
-    number: int
-    text: str
-    message: str = ""
-    time: float = 0
-    clock: str = ""
-    origin: str = ""
-    fields: Mapping[str, Any] = field(default_factory=dict, compare=False)
-    is_malformed: bool = False
-
-    @property
-    def location(self) -> str:
-        return f"{self.file}:{self.number}"
 
 
 @dataclass

@@ -25,7 +25,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.coverage_gaps import describe_coverage_gap
 from conclave.systems.logs.elections import FailedElection, failed_elections
-from conclave.systems.logs.event import HEARD, SEEN, Event, Line, Logs
+from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
 from conclave.systems.logs.format import UNREAD
 from conclave.systems.logs.hidden_steps import MatchedStep
 from conclave.systems.logs.leaders import (
@@ -36,6 +36,7 @@ from conclave.systems.logs.leaders import (
     leader_periods,
     leaders_named_by_followers,
 )
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
 from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent

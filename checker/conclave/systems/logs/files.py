@@ -13,9 +13,10 @@ from itertools import pairwise, product
 from conclave.base.errors import UsageError
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import ActKind
-from conclave.systems.logs.event import Line, Logs
+from conclave.systems.logs.event import Logs
 from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, formats
 from conclave.systems.logs.lines import LineReader
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import group_by_member, read_all_members
 from conclave.systems.logs.unwrap import unwrap
 

@@ -22,7 +22,8 @@ from importlib import import_module
 from pkgutil import iter_modules
 from typing import Any
 
-from conclave.systems.logs.event import Line, Logs
+from conclave.systems.logs.event import Logs
+from conclave.systems.logs.log_line import Line
 
 IRRELEVANT = "nothing"
 """Name of the pattern for messages that seem to concern elections but carry no information."""

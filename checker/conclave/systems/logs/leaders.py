@@ -13,7 +13,8 @@ from typing import Any
 
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind, Line
+from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.value_matching import NodeNames
 
 HEARSAY = "only a follower names this leader"

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from conclave.base.numerals import agreeing, plural
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.event import Line
+from conclave.systems.logs.log_line import Line
 
 CLOCK_SKEW_SECONDS = 10.0
 """Allowed skew, in addition to the offsets between the beginnings and the ends of the logs."""

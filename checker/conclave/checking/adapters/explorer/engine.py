@@ -20,7 +20,8 @@ from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uni
 from conclave.base.errors import UsageError
 from conclave.checking.engine import Engine
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
-from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
+from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
+from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space

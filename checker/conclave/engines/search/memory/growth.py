@@ -8,14 +8,22 @@ from __future__ import annotations
 
 import time
 from collections.abc import Generator
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import uninterrupted
 from conclave.engines.search.memory.allocation import reserve, trim
-from conclave.engines.search.memory.shard import MAX_SHARD_STATES, bucket_bytes, max_capacity
+from conclave.engines.search.memory.shard import (
+    MAX_SHARD_STATES,
+    Buckets,
+    ScratchBuffers,
+    Shard,
+    bucket_bytes,
+    max_capacity,
+)
+from conclave.engines.search.memory.thread_pool import ThreadPool
 from conclave.engines.search.memory.tree import GROWTH, CompressionTree
 from conclave.engines.search.memory.tree_shape import (
     ROOT_BITS,
@@ -27,9 +35,7 @@ from conclave.engines.search.memory.tree_shape import (
     nibbles_of_root,
 )
 from conclave.semantics.native.kernels import structs
-
-if TYPE_CHECKING:
-    from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.semantics.native.kernels.load_kernels import Kernels
 
 MIN_CAPACITY = 1 << 13
 FAST_GROWTH_UNTIL = 1 << 14
@@ -70,6 +76,36 @@ ROOT_GROWTH = 1.25
 """Roots are sized for this multiple of the current rows, if there are enough bits."""
 
 
+class SearchTables(Protocol):
+    """The part of a search in memory that holds its states. This module enlarges and replaces what is in it."""
+
+    tree: CompressionTree
+    shards: list[Shard]
+    buckets: Buckets
+    scratch: ScratchBuffers
+    control: structs.Control
+    kernels: Kernels
+    pool: ThreadPool
+    words: int
+    fanout: int
+    limit: int
+    """Bytes for states and tables."""
+    max_states: int
+    max_rounds: int
+    """Address space is reserved for so many states and rounds."""
+    is_out_of_numbers: bool
+
+    @property
+    def states(self) -> int: ...
+    @property
+    def memory(self) -> int: ...
+    @property
+    def skip_bytes(self) -> int: ...
+    @property
+    def useful_threads(self) -> int: ...
+    def new_scratch(self) -> ScratchBuffers: ...
+
+
 def run_to_end(task: Maintenance) -> bool:
     while True:
         try:
@@ -78,7 +114,7 @@ def run_to_end(task: Maintenance) -> bool:
             return bool(end.value)
 
 
-def grow(search: MemorySearch, rows: int) -> bool:
+def grow(search: SearchTables, rows: int) -> bool:
     """Make space for ``rows`` more rows and for the queued states. Return False if memory or state IDs run out."""
     if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_factor(search)):
         return False
@@ -103,7 +139,7 @@ def grow(search: MemorySearch, rows: int) -> bool:
     return search.control.capacity >= sum(needed) and search.control.max_rounds > rounds
 
 
-def growth_factor(search: MemorySearch, is_scarce: bool = False) -> float:
+def growth_factor(search: SearchTables, is_scarce: bool = False) -> float:
     """Return the factor by which full tables grow. ``is_scarce`` rules out ``MAX_GROWTH``."""
     states = max(shard.states for shard in search.shards)
     if states < FAST_GROWTH_UNTIL and not is_scarce:
@@ -111,17 +147,17 @@ def growth_factor(search: MemorySearch, is_scarce: bool = False) -> float:
     return 2 if states < DOUBLING_UNTIL else GROWTH
 
 
-def row_headroom(search: MemorySearch) -> int:
+def row_headroom(search: SearchTables) -> int:
     """Return how many rows the threads may add to a dictionary between two checks of its capacity."""
     return (search.fanout + structs.LOOKUPS + structs.ID_BLOCK) * search.pool.size
 
 
-def _bytes_per_new_state(search: MemorySearch) -> float:
+def _bytes_per_new_state(search: SearchTables) -> float:
     """Return the size of an unexpanded state, excluding buckets and dictionaries."""
     return search.tree.shape.root_nibbles / 2 + search.skip_bytes
 
 
-def _grow_buckets(search: MemorySearch, needed: int) -> bool:
+def _grow_buckets(search: SearchTables, needed: int) -> bool:
     """Give every shard buckets for at least ``needed`` states. Return False if they do not fit."""
     free = search.limit - search.memory + search.buckets.memory
     shards = len(search.shards)
@@ -137,7 +173,7 @@ def _grow_buckets(search: MemorySearch, needed: int) -> bool:
     return True
 
 
-def rehash(search: MemorySearch, end: float) -> None:
+def rehash(search: SearchTables, end: float) -> None:
     """Insert the stored states into new buckets, until done or until the time ``end``. Always makes progress."""
     pending = [k for k, shard in enumerate(search.shards) if shard.filled < shard.states]
     if not pending:
@@ -163,7 +199,7 @@ def rehash(search: MemorySearch, end: float) -> None:
     search.pool.run(threads, work)
 
 
-def reshape(search: MemorySearch, waste: int, is_early: bool) -> Maintenance:
+def reshape(search: SearchTables, waste: int, is_early: bool) -> Maintenance:
     """Migrate to a clearly better shape, if the dictionaries take at least ``waste`` bytes per state.
 
     is_early: the search may still turn out small, so shrinking the roots is not worth the time.
@@ -182,13 +218,13 @@ def reshape(search: MemorySearch, waste: int, is_early: bool) -> Maintenance:
     return True
 
 
-def ensure_capacity(search: MemorySearch) -> Maintenance:
+def ensure_capacity(search: SearchTables) -> Maintenance:
     """Prepare for the next round: reshape the tree if necessary, then grow. Return False if memory runs out."""
     rows = row_headroom(search)
     return (yield from _ensure_root_bits(search, rows)) and grow(search, rows)
 
 
-def _ensure_root_bits(search: MemorySearch, headroom: int) -> Maintenance:
+def _ensure_root_bits(search: SearchTables, headroom: int) -> Maintenance:
     """Make the roots able to address ``headroom`` more rows. Return False if memory runs out."""
     if not search.tree.is_too_narrow(headroom) or widen_roots(search, headroom):
         return True
@@ -198,7 +234,7 @@ def _ensure_root_bits(search: MemorySearch, headroom: int) -> Maintenance:
     return (yield from migrate(search, default_shape(search.words), headroom))
 
 
-def widen_roots(search: MemorySearch, headroom: int) -> bool:
+def widen_roots(search: SearchTables, headroom: int) -> bool:
     """Redistribute the root bits for ``headroom`` more rows. Return False if bits or memory run out."""
     free = max(0, search.limit - search.memory)
     for growth in (ROOT_GROWTH, 1):
@@ -209,14 +245,14 @@ def widen_roots(search: MemorySearch, headroom: int) -> bool:
     return False
 
 
-def narrow_roots(search: MemorySearch) -> None:
+def narrow_roots(search: SearchTables) -> None:
     """Shrink the roots if fewer nibbles will suffice for a while."""
     tops = search.tree.plan_root(row_headroom(search), ROOT_GROWTH)
     if tops is not None and nibbles_of_root(tops) < search.tree.shape.root_nibbles:
         _repack_roots(search, tops)
 
 
-def _repack_roots(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
+def _repack_roots(search: SearchTables, tops: tuple[tuple[int, int], ...]) -> None:
     """Convert all stored and queued roots to the layout ``tops``."""
     with uninterrupted():
         before = search.tree.shape.root_nibbles
@@ -239,7 +275,7 @@ def _repack_roots(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> No
             shard.invalidate_buckets()
 
 
-def _sample(search: MemorySearch, headroom: int) -> TreeSample:
+def _sample(search: SearchTables, headroom: int) -> TreeSample:
     """Sample the states, using at most half of the free memory."""
     fitting = (search.limit - search.memory) // (4 * 8 * search.words)
     wanted = min(max(DEFAULT_SAMPLE, search.states // SAMPLE_DIVISOR), MAX_SAMPLE)
@@ -247,7 +283,7 @@ def _sample(search: MemorySearch, headroom: int) -> TreeSample:
     return TreeSample(random_states(search, count), search.states, headroom)
 
 
-def random_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
+def random_states(search: SearchTables, count: int) -> NDArray[np.uint64]:
     """Return the words of ``count`` states, chosen with a fixed seed."""
     random = np.random.Generator(np.random.PCG64(7))
     chosen = np.sort(random.integers(0, search.states, count))
@@ -262,7 +298,7 @@ def random_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
     return states
 
 
-def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Maintenance:
+def migrate(search: SearchTables, shape: TreeShape, headroom: int = 0) -> Maintenance:
     """Recompress all states in a tree of another shape. The search must not advance meanwhile.
 
     Return False, and change nothing, if both trees do not fit in memory together, or if the new root cannot address all
@@ -321,7 +357,7 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
 
 
 def _resized(
-    search: MemorySearch, roots: NDArray[np.uint64], count: int, before: int, after: int
+    search: SearchTables, roots: NDArray[np.uint64], count: int, before: int, after: int
 ) -> NDArray[np.uint64]:
     """Return ``count`` packed roots with ``after`` nibbles in place of ``before``, and a word of padding."""
     resized = np.append(roots[:count], np.uint64(0))

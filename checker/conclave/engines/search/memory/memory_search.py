@@ -552,3 +552,18 @@ class MemorySearch(Search):
         if reason == structs.NEEDS_CAPACITY:
             self._maintenance = ensure_capacity(self)
         self._status = _STATUS_BY_REASON.get(reason, self._status)
+
+
+def start_search(
+    problem: SearchProblem,
+    memory: int,
+    threads: int | None = None,
+    footprints: Callable[[], Sequence[Footprint]] | None = None,
+    decided_after: int | None = None,
+    for_graph: bool = False,
+) -> MemorySearch:
+    """Start an in-memory search, which logs its transitions if ``for_graph``. Raises ``MemoryError``."""
+    search = MemorySearch(problem, memory, decided_after, threads, footprints)
+    if for_graph:
+        search.log_transitions()
+    return search

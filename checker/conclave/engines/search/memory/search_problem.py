@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Sequence
 from dataclasses import dataclass, fields, replace
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
-
-    from conclave.engines.search.memory.memory_search import MemorySearch
-    from conclave.engines.search.memory.sleep_sets import Footprint
 
 
 @dataclass(frozen=True)
@@ -65,19 +61,3 @@ class SearchProblem:
                 else:
                     digest.update(value.tobytes())
         return digest.hexdigest()
-
-    def search(
-        self,
-        memory: int,
-        threads: int | None = None,
-        footprints: Callable[[], Sequence[Footprint]] | None = None,
-        decided_after: int | None = None,
-        for_graph: bool = False,
-    ) -> MemorySearch:
-        """Start an in-memory search, which logs its transitions if ``for_graph``. Raises ``MemoryError``."""
-        from conclave.engines.search.memory.memory_search import MemorySearch
-
-        search = MemorySearch(self, memory, decided_after, threads, footprints)
-        if for_graph:
-            search.log_transitions()
-        return search

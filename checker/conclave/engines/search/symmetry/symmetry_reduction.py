@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
+from conclave.engines.search.memory.memory_search import MemorySearch, start_search
 from conclave.language.data.domains import Domain
 from conclave.language.formulas.formula import is_ctl
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.transitions.expr import subterms
 
 if TYPE_CHECKING:
-    from conclave.engines.search.memory.memory_search import MemorySearch
     from conclave.engines.search.memory.search_problem import SearchProblem
     from conclave.engines.search.search import Search, SearchStatus
     from conclave.engines.search.symmetry.quotient_search import QuotientSearch
@@ -171,7 +171,7 @@ class SymmetryReduction:
             initial=np.unique(symmetry.canonicalize(self._problem.initial)[0], axis=0),
         )
 
-        search = problem.search(request.memory, request.threads, None, self._decided_after, self._for_graph)
+        search = start_search(problem, request.memory, request.threads, None, self._decided_after, self._for_graph)
         return QuotientSearch(symmetry, prover, search, self._problem.initial, self._search_to_keep())
 
     def _search_to_keep(self) -> MemorySearch | None:

@@ -12,10 +12,11 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Line, Logs
+from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.etcd_acts import clusters, evidence
+from conclave.systems.logs.log_line import Line
 
 KINDS = {"MsgVote": "VOTE", "MsgPreVote": "PRE_VOTE", "MsgApp": "APP", "MsgHeartbeat": "APP", "MsgSnap": "APP"}
 """Message kinds in the model. Any other message with a higher term only shows that its sender reached that term."""

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
-from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import LogEntry, MemberLogs
+from conclave.systems.logs.log_line import Line
 
 NAMES_TRUE_LEADER = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
 """After any other message with a higher term, etcd up to 3.2 wrongly logs the sender as its leader."""

@@ -12,11 +12,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from math import inf
 
-from conclave.systems.logs.event import RESTARTED, Event, FactKind, Line, Logs
+from conclave.systems.logs.event import RESTARTED, Event, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RULES, RaftParser, build_logs
 from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, is_relevant, peer_addresses
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import resolve_addresses
 
 SLACK_SECONDS = 1.0

@@ -5,8 +5,8 @@ from itertools import takewhile
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
-from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import LogEntry, MemberLogs
+from conclave.systems.logs.log_line import Line
 
 REFUSALS = {
     "leader": "it hears from a leader",

@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry
+from conclave.systems.logs.log_line import Line
 
 MESSAGES = {
     "start": ("initial configuration", "index servers"),

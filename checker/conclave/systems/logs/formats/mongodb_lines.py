@@ -5,8 +5,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry
+from conclave.systems.logs.log_line import Line
 
 IDS = {
     20698: "restart",

@@ -11,10 +11,11 @@ from dataclasses import replace
 from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
-from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Line, Logs
+from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
+from conclave.systems.logs.log_line import Line
 
 I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
 """Up to version 2.0 the line names no member, and 2.1 has several wordings."""

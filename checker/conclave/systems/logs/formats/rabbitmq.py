@@ -14,10 +14,11 @@ from math import inf
 from typing import NamedTuple
 from urllib.parse import unquote
 
-from conclave.systems.logs.event import FactKind, Line, Logs
+from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import resolve_addresses
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "

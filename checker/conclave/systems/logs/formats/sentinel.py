@@ -17,10 +17,11 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Line, Logs
+from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.sentinel_acts import evidence
+from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import resolve_addresses
 
 ID = r"[0-9a-f]{40}"

@@ -6,8 +6,8 @@ A candidate requests votes in the latest epoch that it knows, which may be later
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import LogEntry, MemberLogs
+from conclave.systems.logs.log_line import Line
 
 NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majority of all the sentinels that it knows"
 

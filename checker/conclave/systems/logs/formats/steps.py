@@ -5,8 +5,9 @@ from datetime import datetime
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.systems.logs.event import Event, Line, Logs
+from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.format import Fields, LogFormat, MemberLogs
+from conclave.systems.logs.log_line import Line
 
 KEYS = ("node", "step", "from", "message", "sent", "had", "has", "given", "time")
 RELEVANT = re.compile(r"^\s*\{|[\"']node[\"']\s*:", re.IGNORECASE)

@@ -15,10 +15,11 @@ from conclave.base.errors import UsageError
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Line, Logs, merge_value
+from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Logs, merge_value
 from conclave.systems.logs.event_parser import EventParser, parse_members
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.zookeeper_acts import evidence, parse_hex
+from conclave.systems.logs.log_line import Line
 
 LOGGER = "org.apache.zookeeper.server.quorum.FastLeaderElection"
 AT_LEVEL_INFO = (

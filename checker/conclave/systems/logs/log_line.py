@@ -1,0 +1,32 @@
+"""One line of a log, which events and acts point back to."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+
+@dataclass(frozen=True)
+class Line:
+    """A line of a log, numbered from 1.
+
+    message: the program's own text, without wrappers.
+    time: seconds; 0 if the line has no timestamp.
+    clock: the time of day as written.
+    origin: the container, pod or host that the line names.
+    fields: the fields of a structured log.
+    is_malformed: whether the line contains an object that cannot be parsed.
+    """
+
+    file: str
+    number: int
+    text: str
+    message: str = ""
+    time: float = 0
+    clock: str = ""
+    origin: str = ""
+    fields: Mapping[str, Any] = field(default_factory=dict, compare=False)
+    is_malformed: bool = False
+
+    @property
+    def location(self) -> str:
+        return f"{self.file}:{self.number}"
