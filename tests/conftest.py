@@ -4,14 +4,15 @@ import gc
 import os
 import signal
 import sys
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from hypothesis import settings
+from hypothesis.internal.conjecture import providers
 
-from conclave.checking.loading import dependencies
-from tests import random_cases
+from tests import random_cases, selection
 
 # Shells start what runs in the background with Ctrl-C ignored, for its child processes, too.
 signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -26,20 +27,33 @@ gc.set_threshold(250_000, 20, 20)
 settings.register_profile("conclave", deadline=None)  # how long an example takes depends on what else the machine does
 settings.load_profile("conclave")
 
-dependencies._STARTED_NS = (
-    0  # as if every file had changed since: no test is answered by what an earlier check has found
-)
-
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """What the command line of the tests has in addition."""
-    parser.addoption("--middle", action="store_true", help="take the repetitions, too; with -m middle, only those")
+    parser.addoption("--middle", action="store_true", help="take the slow tests, too; with -m middle, only those")
     parser.addoption("--full", action="store_true", help="take all random cases, and the tests that take longest")
+    parser.addoption("--fit", action="store_true", help="write tests/slow.txt, so that the default run fits its budget")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """The tests ask for the number of cases when they are imported."""
+    """Runs before the tests are imported, which is when they ask for the number of cases."""
     random_cases.is_full = config.getoption("full")
+    if config.getoption("fit") and not hasattr(config, "workerinput"):
+        config.pluginmanager.register(selection.Fitting(config))
+
+    # pytest rewrites the assertions of every package that has a plugin. Each worker would compile all of Conclave for
+    # that, to bytecode that no subprocess can use.
+    getattr(config.pluginmanager.rewrite_hook, "_must_rewrite", set()).discard("conclave")
+
+    # Hypothesis parses all imported modules for constants to draw. That takes seconds, and makes the examples of a
+    # seeded test depend on the tests that are collected with it.
+    if not random_cases.is_full:
+        providers.is_local_module_file = lambda path: False
+
+    from conclave.checking.loading import dependencies
+
+    # As if every file had changed since: no test is answered by what an earlier check has found.
+    dependencies._STARTED_NS = 0
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -49,33 +63,29 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return None if b"pytest.mark.quick" in collection_path.read_bytes() else True
 
 
-@pytest.hookimpl(tryfirst=True)  # -m has to see the marks that are added here
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Skip the larger selections. Pages of the docs come first: they take longest, and no core is to wait."""
-    items.sort(key=lambda item: "test_docs.py" not in item.nodeid)
-    _mark_repetitions(items)
-    if random_cases.is_full:
-        return
-    names_tests = config.getoption("keyword") or any("::" in argument for argument in config.args)
-    takes_middle = config.getoption("middle") or names_tests
-    for item in items:
-        if item.get_closest_marker("full"):
-            item.add_marker(pytest.mark.skip(reason="takes long: pytest --full runs it"))
-        elif item.get_closest_marker("middle") and not takes_middle and not item.get_closest_marker("soundness"):
-            item.add_marker(pytest.mark.skip(reason="a repetition: pytest --middle runs it"))
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem(collector: pytest.Collector) -> Generator[None, Any, Any]:
+    """Collect only those cases of a test that are asked for."""
+    cases = yield
+    if isinstance(cases, list):
+        return selection.collected(cases, collector.config)
+    return cases
 
 
-def _mark_repetitions(items: list[pytest.Item]) -> None:
-    """Give the mark ``middle`` to the cases outside the sample of their test."""
-    sampled: dict[tuple[str, int], list[pytest.Item]] = {}
-    for item in items:
-        sample = item.get_closest_marker("sample")
-        if sample and not item.get_closest_marker("full") and not item.get_closest_marker("middle"):
-            test = item.nodeid.partition("[")[0]
-            sampled.setdefault((test, sample.args[0]), []).append(item)
-    for (_, most), cases in sampled.items():
-        for item in set(cases) - set(random_cases.spread(cases, most)):
-            item.add_marker(pytest.mark.middle)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """The pages of the manual come first: they take longest, and no core is to wait."""
+    items.sort(key=lambda item: not item.nodeid.startswith(selection.MANUAL))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    """Nothing else shows that there are more tests."""
+    if not (config.getoption("middle") or config.getoption("full")):
+        terminalreporter.write_line("Longer selections: pytest --middle, pytest --full")
+
+
+def pytest_sessionfinish() -> None:
+    """Spare the collector its last scans of everything that the tests have imported and built."""
+    gc.freeze()
 
 
 @pytest.fixture

@@ -28,14 +28,6 @@ def share(every: Sequence[Case], turn: int) -> Sequence[Case]:
     return every if is_full else every[turn % 4 :: 4]
 
 
-def spread(every: Sequence[Case], most: int) -> Sequence[Case]:
-    """The cases that ``pytest.mark.sample(most)`` keeps by default: evenly spread, from the first to the last."""
-    if len(every) <= most:
-        return every
-    gaps = max(1, most - 1)
-    return [every[k * (len(every) - 1) // gaps] for k in range(most)]
-
-
 def middle(*case: Any) -> Any:
     """A case for ``parametrize`` that repeats a behavior, and is left to ``pytest --middle``."""
     return pytest.param(*case, marks=pytest.mark.middle)

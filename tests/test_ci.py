@@ -80,36 +80,7 @@ def test_the_script_and_the_workflow_agree_on_the_newest_python() -> None:
     assert f', "{newest}"]' in (TOP / ".github" / "workflows" / "tests.yml").read_text()
 
 
-SELECTIONS = """
-import pytest
-
-@pytest.mark.sample(2)
-@pytest.mark.parametrize("case", [
-    *"abcd", pytest.param("e", marks=pytest.mark.middle), pytest.param("f", marks=pytest.mark.full)
-])
-def test_it(case):
-    pass
-
-@pytest.mark.soundness
-@pytest.mark.sample(1)
-@pytest.mark.parametrize("case", [*"xy", pytest.param("z", marks=pytest.mark.middle)])
-def test_verdicts(case):
-    pass
-"""
-
-
-@pytest.mark.sample(1)
-@pytest.mark.parametrize(
-    ("options", "expected"),
-    [("", "adxyz"), ("--middle -m middle", "bceyz"), ("-k test_it", "abcde"), ("--full", "abcdefxyz")],
-)
-def test_the_selections_lose_and_repeat_no_case(options: str, expected: str, tmp_path: Path) -> None:
-    (tmp_path / "test_cases.py").write_text(SELECTIONS)
-    done = shell(tmp_path, f"PYTHONPATH='{TOP}' PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 pytest -p tests.conftest -v {options}")
-    assert "".join(re.findall(r"\[(\w)\] PASSED", done.stdout)) == expected, done.stdout + done.stderr
-
-
-def test_the_script_runs_the_repetitions_and_does_not_fail_for_benchmarks() -> None:
+def test_the_script_runs_the_middle_selection_and_does_not_fail_for_benchmarks() -> None:
     script = (TOP / ".ci" / "run").read_text()
     assert "--middle -m middle" in script
     benchmarks = [line for line in script.splitlines() if "-m benchmarks" in line]

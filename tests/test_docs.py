@@ -139,18 +139,7 @@ def _compact(text: str) -> str:
     return "".join(f"{line.rstrip()}\n" for line in text.splitlines() if line.strip())
 
 
-# The tests of the packages check the same models and programs as these pages.
-_REPEATING = {
-    *("actors", "bdd", "conformance", "engines", "faults", "language", "language-part-2", "mistakes", "postgres"),
-    *("programs", "proofs", "python", "quantities", "stores", "suites"),
-}
-
-
-@pytest.mark.parametrize(
-    "page",
-    [random_cases.middle(page) if page.stem in _REPEATING else page for page in PAGES],
-    ids=lambda page: str(page.relative_to(TOP)),
-)
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(TOP)))
 def test_everything_works_as_it_is_written(
     page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -3,6 +3,7 @@
 import sys
 import textwrap
 import warnings
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -24,8 +25,9 @@ pytestmark = pytest.mark.quick
 HEAD = "from dataclasses import dataclass\nfrom typing import Annotated, Literal, NamedTuple\nfrom conclave import *\n"
 
 
-def since(minor: int) -> pytest.MarkDecorator:
-    return pytest.mark.skipif(sys.version_info < (3, minor), reason=f"needs Python 3.{minor}")
+def since(minor: int) -> Callable[[Any], Any]:
+    """An older Python has no such test, since it lacks the syntax."""
+    return lambda test: test if sys.version_info >= (3, minor) else None
 
 
 def write(directory: Path, text: str) -> str:

@@ -82,14 +82,12 @@ def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
         confirm(system, system.predicates[0], found)
 
 
-@pytest.mark.parametrize("name", some([*MODELS], 4))
-@pytest.mark.sample(1)
+@pytest.mark.parametrize("name", some(["elapsing", "original", "forwarding", "hasty", "crash"], 3))
 def test_every_state_is_reached(name: str) -> None:
     """Also where orders of steps are left out, in no more rounds than a shortest run has steps."""
     system = compile_model(MODELS[name], [])
     rounds, reached = rounds_of(system), explore(system)
-    if reached.faulty:
-        pytest.skip("whatever is asked of it, the fault is told")
+    assert not reached.faulty, "a model error would be the answer to every question"
     for target in random.Random(7).sample(sorted(reached.distance), min(6, len(reached.distance))):
         found = search(rounds, never_at(system, target), Scope.ALWAYS, reached.distance[target])
         assert found.outcome is Outcome.VIOLATED
