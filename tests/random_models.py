@@ -61,6 +61,9 @@ class RandomModel:
     def __repr__(self) -> str:
         return f"RandomModel:\n{self.source}"
 
+    def _repr_pretty_(self, printer: Any, is_cycle: bool) -> None:
+        printer.text(repr(self))  # Hypothesis would print the fields of a dataclass
+
 
 def random_model(random: Random, size: int = 2) -> RandomModel:
     """A random model. ``size``: how much of everything there is, from 1."""

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -11,19 +12,18 @@ from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
-from tests.engines.confluence.protocols import observed_protocol
-from tests.random_cases import large
+from tests.engines.confluence.protocols import observed_protocols, pinned_protocol
+from tests.generation.examples import batches, map_examples
+from tests.random_models import RandomModel
 
 MEMORY = 2 << 30
 MAX_STATES = 300_000
-ASYMMETRIC_RESETS = 60
-"""In this protocol, the lamp of one node is live, and an eager condition tests that lamp in place of the stage."""
 
 
-def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
+def compare(made: RandomModel, folder: Path, ways: list[str]) -> Counter[str]:
     """Hold some ways to check a protocol against the plain explorer, and count what they have used."""
-    file = folder / f"protocol_{seed}.py"  # workers load the model from its file
-    file.write_text(observed_protocol(seed).source)
+    file = folder / f"protocol_{abs(hash(made))}.py"  # workers load the model from its file
+    file.write_text(made.source)
     request = Request(find_model(str(file))(), memory=MEMORY, max_states=MAX_STATES, is_bounded=True)
     truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
     if not truth.figures.complete:  # a model error ends a search wherever it is met first
@@ -58,17 +58,21 @@ def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("first", [1, *map(large, range(3, 200, 2))])
-def test_reductions_together(first: int, tmp_path: Path) -> None:
+@batches(2, full=200)
+def test_reductions_together(seeds: range, tmp_path: Path) -> None:
     ways = ["default alone", "default on disk", "por"]
-    used = sum((compare(seed, tmp_path, ways) for seed in range(first, first + 2)), Counter())
-    assert first > 1 or (used["default alone with symmetry"] and used["default on disk"] and used["por"]), used
+    used = sum(map_examples(partial(compare, folder=tmp_path, ways=ways), observed_protocols(), seeds=seeds), Counter())
+    assert seeds.start or (used["default alone with symmetry"] and used["default on disk"] and used["por"]), used
 
 
 def test_a_representative_does_not_leave_the_local_invariant(tmp_path: Path) -> None:
-    assert compare(ASYMMETRIC_RESETS, tmp_path, ["por"])["por"]
+    assert compare(pinned_protocol("asymmetric_resets"), tmp_path, ["por"])["por"]
 
 
-@pytest.mark.parametrize("seed", [ASYMMETRIC_RESETS, *map(large, range(12))])
-def test_default_engine_with_all_workers(seed: int, tmp_path: Path) -> None:
-    compare(seed, tmp_path, ["default"])
+def test_default_engine_with_all_workers(tmp_path: Path) -> None:
+    compare(pinned_protocol("asymmetric_resets"), tmp_path, ["default"])
+
+
+@pytest.mark.full
+def test_default_engine_with_all_workers_on_random_protocols(tmp_path: Path) -> None:
+    map_examples(partial(compare, folder=tmp_path, ways=["default"]), observed_protocols(), seeds=range(12))

@@ -5,7 +5,7 @@ The truth comes from a twin without limits (``tests/generation/borders.py``). No
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import product
 from pathlib import Path
@@ -19,7 +19,7 @@ from conclave.checking.engine import engines
 from conclave.checking.verify_certificate import check_certificate
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from tests.generation.borders import BORDERS, PROPERTIES, border_case
-from tests.random_cases import large
+from tests.random_cases import large, middle
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 
@@ -96,13 +96,14 @@ class Trial:
                 yield self.describe(verdict)
 
 
-def trials(*usual: tuple[str, int]) -> list[Any]:
+def trials(*usual: tuple[str, int], repeated: Sequence[tuple[str, int]] = ()) -> list[Any]:
     """Some pairs of a border and a seed, and in a full test the first seeds of all borders, too."""
-    return [*usual, *(large(*pair) for pair in product(BORDERS, range(3)) if pair not in usual)]
+    others = [pair for pair in product(BORDERS, range(3)) if pair not in (*usual, *repeated)]
+    return [*usual, *(middle(*pair) for pair in repeated), *(large(*pair) for pair in others)]
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize(("kind", "seed"), trials(("dead counter", 0), ("spread", 9), ("open int", 0)))
+@pytest.mark.parametrize(("kind", "seed"), trials(("spread", 9), repeated=[("dead counter", 0), ("open int", 0)]))
 def test_engines_for_one_size(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
     assert [wrong for engine in engines() if engine != "every-n" for wrong in trial.false_verdicts(engine)] == []
@@ -118,7 +119,7 @@ def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize(("kind", "seed"), trials(("files", 0), ("open int", 1)))
+@pytest.mark.parametrize(("kind", "seed"), trials(("open int", 1), repeated=[("files", 0)]))
 def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
     proofs = [*product(["induction", "bdd"], ["close", "elects", "ends close"]), ("pdr", "close"), ("bmc", "close")]

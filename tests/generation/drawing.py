@@ -11,14 +11,16 @@ afford. They also depend on the constants in all imported modules, and so on the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import sys
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from itertools import count
+from itertools import chain, count
 from random import Random
 from typing import Any, TypeVar
 
 from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
+from hypothesis.control import current_build_context
 from hypothesis.internal.conjecture.providers import AVAILABLE_PROVIDERS, PrimitiveProvider
 
 from tests import random_cases
@@ -27,43 +29,64 @@ T = TypeVar("T")
 
 _BELOW_ONE = 1 - 2**-53
 
+MOST_DRAWS = 50_000
+"""Decisions in one example. Hypothesis's own limit is about a thousand, and it drops longer examples silently."""
+
 
 class DrawnRandom(Random):
     """Each decision is drawn from Hypothesis. It shrinks to the first alternative, and ``random() < p`` to false."""
 
-    def __init__(self, draw: st.DrawFn) -> None:
+    def __init__(self) -> None:
         super().__init__(0)
-        self._draw = draw
+        self._data = current_build_context().data  # several times faster than a strategy for each decision
+        self._data.max_length = sys.maxsize
+        self._draws = 0
+
+    def _count_draw(self) -> None:
+        self._draws += 1
+        if self._draws > MOST_DRAWS:
+            raise RuntimeError(f"over {MOST_DRAWS} decisions in one example: does the generator end if all are 0?")
 
     def _randbelow(self, n: int) -> int:
-        return self._draw(st.integers(0, n - 1))
+        self._count_draw()
+        return self._data.draw_integer(0, n - 1)
 
     def getrandbits(self, k: int) -> int:
         return self._randbelow(1 << k)
 
     def random(self) -> float:
-        return _BELOW_ONE - self._draw(st.floats(0, _BELOW_ONE))
+        self._count_draw()
+        return _BELOW_ONE - self._data.draw_float(0.0, _BELOW_ONE, allow_nan=False)
+
+    def __repr__(self) -> str:
+        return "DrawnRandom()"
+
+
+def strategy_of(generate: Callable[..., T], *arguments: Any, **keywords: Any) -> st.SearchStrategy[T]:
+    """The values of ``generate(random, *arguments, **keywords)``."""
+    return _generated(lambda random: generate(random, *arguments, **keywords))
 
 
 @st.composite
-def strategy_of(draw: st.DrawFn, generate: Callable[..., T], *arguments: Any, **keywords: Any) -> T:
-    """The values of ``generate(random, *arguments, **keywords)``."""
-    return generate(DrawnRandom(draw), *arguments, **keywords)
+def _generated(draw: st.DrawFn, generate: Callable[[Random], T]) -> T:
+    draw(st.none())  # Hypothesis warns of a strategy that does not call draw
+    return generate(DrawnRandom())
 
 
 def randoms() -> st.SearchStrategy[Random]:
-    """For a test that decides as it goes, such as the steps of a walk."""
-    return st.data().map(lambda data: DrawnRandom(data.draw))
+    """For a test that decides as it goes, such as the steps of a walk. It shows its case with ``note``."""
+    return strategy_of(lambda random: random)
 
 
 class SeededBackend(PrimitiveProvider):
-    """Draws example k from ``Random(k)``, evenly. Hypothesis shrinks a failure as usual."""
+    """Draws each example evenly, from a ``Random`` with the next seed. Hypothesis shrinks a failure as usual."""
 
     lifetime = "test_function"
+    seeds: Sequence[int]
 
     def __init__(self, conjecturedata: Any, /) -> None:
         super().__init__(conjecturedata)
-        self._seeds = count()
+        self._seeds = chain(self.seeds, count(max(self.seeds, default=-1) + 1))  # others replace rejected examples
         self._random = Random(0)
 
     @contextmanager
@@ -88,20 +111,20 @@ class SeededBackend(PrimitiveProvider):
         raise NotImplementedError("bytes need Hypothesis's own backend: leave out @seeded")
 
 
-AVAILABLE_PROVIDERS["seeded"] = SeededBackend
-
-
-def seeded(examples: int, full: int | None = None) -> settings:
-    """The settings of a test with so many examples, or with ``full`` examples in ``pytest --full``."""
+def seeded(examples: int | Sequence[int], full: int | None = None) -> settings:
+    """The settings of a test with so many examples or these seeds, and ``full`` examples in ``pytest --full``."""
     if full and random_cases.is_full:
         examples = full
+    seeds = range(examples) if isinstance(examples, int) else examples
+    backend = f"seeds {seeds}"
+    AVAILABLE_PROVIDERS[backend] = type("SeededBackend", (SeededBackend,), {"seeds": seeds})
     return settings(
-        backend="seeded",
-        max_examples=examples + 1,  # Hypothesis begins with the plainest
+        backend=backend,
+        max_examples=len(seeds) + 1,  # Hypothesis begins with the plainest
         derandomize=True,
         database=None,
         deadline=None,
         phases=(Phase.explicit, Phase.generate, Phase.shrink),  # explaining would run the engines hundreds of times
         report_multiple_bugs=False,
-        suppress_health_check=list(HealthCheck),
+        suppress_health_check=[check for check in HealthCheck if check is not HealthCheck.filter_too_much],
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from typing import Any
 
 from hypothesis import strategies as st
 
@@ -84,6 +85,9 @@ class Retries:
 
     def __repr__(self) -> str:
         return f"{self.parameters}\n{self.source}"
+
+    def _repr_pretty_(self, printer: Any, is_cycle: bool) -> None:
+        printer.text(repr(self))  # Hypothesis would print the fields of a dataclass
 
 
 _early_phases = st.integers(0, LEADS - 1)

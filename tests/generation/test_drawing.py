@@ -5,7 +5,10 @@ from random import Random
 import pytest
 from hypothesis import given
 
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.generation.drawing import seeded, strategy_of
+from tests.generation.examples import map_examples
+from tests.random_models import RandomModel
 
 pytestmark = pytest.mark.quick
 
@@ -43,3 +46,57 @@ def test_a_failure_shrinks_to_its_cause() -> None:
         never_crashes()
     assert len(failed[0]) > 5
     assert failed[-1] == [("crash", 3)]
+
+
+def test_a_long_example_is_not_dropped() -> None:
+    def numbers(random: Random) -> list[float]:
+        return [random.random() for _ in range(2000)]
+
+    assert map_examples(sum, strategy_of(numbers), seeds=[7, 3]) == [sum(numbers(Random(seed))) for seed in (7, 3)]
+
+
+def test_a_generator_that_never_ends_fails(monkeypatch: pytest.MonkeyPatch) -> None:
+    def tosses(random: Random) -> None:
+        while random.randrange(2) == 0:
+            pass
+
+    monkeypatch.setattr("tests.generation.drawing.MOST_DRAWS", 100)
+    with pytest.raises(RuntimeError, match="does the generator end"):
+        map_examples(print, strategy_of(tosses), seeds=[0])
+
+
+COUNTING = """
+from conclave import *
+class M(Model):
+    spare = Var(bool)
+    x = Var(Range(4))
+    @rule
+    def flip(self):
+        self.spare = not self.spare
+    @rule
+    def step(self):
+        if not self.spare:
+            self.x += {step}
+"""
+PRUNED = """
+from conclave import *
+class M(Model):
+    x = Var(Range(4))
+    @rule
+    def step(self):
+        self.x += 4
+"""
+
+
+def test_a_failing_model_is_shrunk_and_pruned() -> None:
+    def counting(random: Random) -> RandomModel:
+        return RandomModel(COUNTING.format(step=random.randrange(100)), ())
+
+    def begins_without_error(made: RandomModel) -> None:
+        model = made.model()
+        outcomes = Interpreter(model).outcomes(next(model.initial_states()))
+        assert not any("outside" in str(outcome.fault) for outcome in outcomes)
+
+    with pytest.raises(AssertionError) as failure:
+        map_examples(begins_without_error, strategy_of(counting), seeds=range(3))
+    assert failure.value.__notes__[-1].endswith(f"does not need:{PRUNED}")

@@ -10,6 +10,7 @@ from conclave.command.main import main
 from conclave.engines.every_n.prover import InvariantProver
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from tests.random_cases import middle
 from tests.random_models import RandomModel
 
 SOURCE = """\
@@ -35,7 +36,9 @@ def starting_with(leads: str) -> str:
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("leads", ["i == 0", "i == m.n - 1", "i == 0 and m.n < 6", "i == 5 or m.n < 5", "i == 1"])
+@pytest.mark.parametrize(
+    "leads", ["i == 0", "i == 0 and m.n < 6", "i == 1", middle("i == m.n - 1"), middle("i == 5 or m.n < 5")]
+)
 def test_termination_is_proved_without_a_measure_if_every_initial_state_has_a_leader(leads: str) -> None:
     source = SOURCE.format(guard="self.leads[i]", initial=starting_with(leads))
     cls = type(RandomModel(source, ()).model())

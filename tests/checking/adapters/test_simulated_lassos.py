@@ -13,13 +13,15 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.checking.adapters.test_simulate import MEMORY, simulated
-from tests.engines.bdd.protocols import explored, protocol
+from tests.engines.bdd.protocols import explored, protocols
 from tests.engines.smt.far_lamports import Restless, Unheard
+from tests.generation.examples import batches, map_examples
 from tests.random_cases import large
+from tests.random_models import RandomModel
 
 
-def compare(seed: int) -> Counter[str]:
-    made, said = protocol(seed), Counter[str]()
+def compare(made: RandomModel) -> Counter[str]:
+    said = Counter[str]()
     request, truth = explored(made, MEMORY)
     if truth is None:
         return said
@@ -27,16 +29,16 @@ def compare(seed: int) -> Counter[str]:
     run = run_engine(replace(request, options={"runs": 200, "steps": 40}), "simulate")
     for prop, formula in request.selection.temporal:
         real, found = truth.verdict(prop.name).outcome, run.verdict(prop.name).outcome
-        assert found is Outcome.UNKNOWN or found is real is Outcome.VIOLATED, f"seed {seed}: {prop.name}\n{made}"
+        assert found is Outcome.UNKNOWN or found is real is Outcome.VIOLATED, prop.name
         if not is_ctl(formula):
             said[f"{real.value}: {found.value}"] += 1
     return said
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(10, 200, 10))])
+@batches(4, middle=10, full=200)
 @pytest.mark.soundness
-def test_random_protocols(first: int) -> None:
-    said = sum(map(compare, range(first, first + 10)), Counter())
+def test_random_protocols(seeds: range) -> None:
+    said = sum(map_examples(compare, protocols(), seeds=seeds), Counter())
     assert said["holds: unknown"] and said["violated: violated"] > 2 * said["violated: unknown"], said
 
 

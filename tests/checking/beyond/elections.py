@@ -94,7 +94,10 @@ CHOICES = {
 }
 
 
-def generated_election(seed: int, term: str, bound: str = "pass") -> type[Model]:
-    random = Random(seed)
-    blanks = {name: random.choice(choices) for name, choices in CHOICES.items()}
+def election_blanks(random: Random) -> dict[str, str]:
+    """The rules of a random election: what goes into the blanks of ``SOURCE``."""
+    return {name: random.choice(choices) for name, choices in CHOICES.items()}
+
+
+def generated_election(blanks: dict[str, str], term: str, bound: str = "pass") -> type[Model]:
     return define(SOURCE.format(term=term, bound=bound, **blanks))["Generated"]

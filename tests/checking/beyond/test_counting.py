@@ -1,12 +1,15 @@
 """Temporal properties of models whose growing numbers are checked as counters."""
 
 from dataclasses import dataclass
+from random import Random
 
 import pytest
 
 from conclave import check
 from conclave.semantics.results.verdict import Outcome
-from tests.checking.beyond.elections import generated_election
+from tests.checking.beyond.elections import election_blanks, generated_election
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.language.own_names import define
 from tests.random_cases import large, middle
 
@@ -21,20 +24,26 @@ def outcomes(model, **options):
     return [run.verdict(name).outcome for name in LIVENESS]
 
 
-@pytest.mark.soundness
-@pytest.mark.parametrize("seed", [0, 1, 3, *map(large, range(4, 60))])
-def test_liveness_is_the_same_with_a_bound_a_wider_bound_and_a_counter(seed):
-    expected = outcomes(generated_election(seed, "Counter(spread=2)"))
+def compare_bounds(blanks):
+    expected = outcomes(generated_election(blanks, "Counter(spread=2)"))
     assert UNKNOWN not in expected
-    assert outcomes(generated_election(seed, "int", "within(self.term[i] < 2)")) == expected
-    assert outcomes(generated_election(seed, "Range(6)", "within(self.term[i] < 4)")) == expected
+    assert outcomes(generated_election(blanks, "int", "within(self.term[i] < 2)")) == expected
+    assert outcomes(generated_election(blanks, "Range(6)", "within(self.term[i] < 4)")) == expected
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("seeds", [[1], middle([0, 3]), *(large(range(k, k + 4)) for k in range(4, 60, 4))], ids=str)
+def test_liveness_is_the_same_with_a_bound_a_wider_bound_and_a_counter(seeds):
+    map_examples(compare_bounds, strategy_of(election_blanks), seeds=seeds)
 
 
 @pytest.mark.soundness
 @pytest.mark.parametrize("crashes", [0, 2])
 def test_nothing_holds_if_all_runs_without_faults_end_at_the_horizon(crashes):
     """After two crashes no node times out, and no leader is owed. Such runs show nothing."""
-    restless = generated_election(13, "int", "within(self.term[i] < 2); when(self.majority_is_up())")
+    restless = generated_election(
+        election_blanks(Random(13)), "int", "within(self.term[i] < 2); when(self.majority_is_up())"
+    )
     verdict = check(restless, n=3, crashes=crashes, properties=["recovery"], bounded=True).verdict("recovery")
     assert verdict.outcome is UNKNOWN and "ends at the horizon" in verdict.reason
     assert not any(step.is_fault_of_environment for step in verdict.trace)

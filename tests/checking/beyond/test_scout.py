@@ -14,8 +14,10 @@ from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
-from tests.checking.beyond.elections import generated_election
+from tests.checking.beyond.elections import election_blanks, generated_election
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
 
 
 def draft(folder, body, **blanks):
@@ -66,12 +68,14 @@ def test_walks_in_which_the_scout_has_found_nothing_are_not_repeated(tmp_path, m
     assert len(here) == 1
 
 
-@pytest.mark.sample(3)
-@pytest.mark.parametrize("seed", range(12))
-def test_a_scout_searches_the_counted_copy_with_the_same_result(seed):
-    model = generated_election(seed, "int", "within(self.term[i] < 2)")(n=2)
-    expected = summary(model, [], may_scout=False)
-    assert summary(model, [], may_scout=True) == expected
+@batches(2, middle=12)
+def test_a_scout_searches_the_counted_copy_with_the_same_result(seeds):
+    def compare(blanks):
+        model = generated_election(blanks, "int", "within(self.term[i] < 2)")(n=2)
+        expected = summary(model, [], may_scout=False)
+        assert summary(model, [], may_scout=True) == expected
+
+    map_examples(compare, strategy_of(election_blanks), seeds=seeds)
 
 
 def test_the_counted_copy_is_not_searched_again(tmp_path, monkeypatch):

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from random import Random
 
+from hypothesis import strategies as st
+
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from tests.generation.drawing import strategy_of
 from tests.random_models import RandomModel
 
 HEADER = """
@@ -46,13 +49,10 @@ FORMULAS = (
 )
 
 
-def protocol(seed: int) -> RandomModel:
-    """The protocol with this number."""
-    rng = Random(f"protocol {seed}")
-
+def protocol(rng: Random) -> RandomModel:
     def test(i: str, of_links: int) -> str:
         k, link = rng.randrange(3), rng.choice([f"{i}, 1 - {i}", f"1 - {i}, {i}"])
-        if rng.randrange(100) >= of_links:
+        if rng.randrange(100) < 100 - of_links:
             return f"self.phase[{i}] {rng.choice(['==', '!=', '<=', '>='])} {k}"
         return rng.choice(
             [
@@ -92,6 +92,10 @@ def protocol(seed: int) -> RandomModel:
     for k, formula in enumerate(rng.sample(FORMULAS, 4)):
         lines += ["    @temporal", f"    def claim_{k}(self):", f"        return {formula}"]
     return RandomModel("\n".join(lines) + "\n", ())
+
+
+def protocols() -> st.SearchStrategy[RandomModel]:
+    return strategy_of(protocol)
 
 
 def explored(made: RandomModel, memory: int) -> tuple[Request, Run | None]:

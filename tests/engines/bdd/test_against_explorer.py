@@ -23,43 +23,45 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.replay import replay
-from tests.engines.bdd.protocols import explored, protocol
+from tests.engines.bdd.protocols import explored, protocols
 from tests.engines.smt.breadth_first import explore, never_at, verdict
+from tests.generation.examples import batches, choices, map_examples
 from tests.models.caught import CAUGHT
-from tests.random_cases import is_full, large, some
-from tests.random_models import model_of
+from tests.random_cases import is_full, some
+from tests.random_models import RandomModel, random_models
 
 MEMORY = 1 << 30
 
 
-def compare_protocol(seed: int) -> Counter[str]:
+def compare_protocol(made: RandomModel) -> Counter[str]:
     """How often what was said of the properties of a random protocol."""
-    made, said = protocol(seed), Counter[str]()
+    said = Counter[str]()
     request, truth = explored(made, MEMORY)
     if truth is None:
         return said
     for one in run_engine(replace(request, options={}), "bdd").verdicts:
         real = truth.verdict(one.property)
-        assert "when it is checked" not in one.reason, f"seed {seed}: {one.reason}\n{made}"
-        assert one.outcome in (real.outcome, Outcome.UNKNOWN), f"seed {seed}: {one.property}\n{made}"
+        assert "when it is checked" not in one.reason, one.reason
+        assert one.outcome in (real.outcome, Outcome.UNKNOWN), one.property
         if one.trace is not None:
-            assert real.trace is not None and len(one.trace) == len(real.trace), f"seed {seed}\n{made}"
+            assert real.trace is not None and len(one.trace) == len(real.trace)
         kind = "runs" if one.property.startswith("claim") else "states"
         how = " by sets" if "as sets" in one.scope else ""
         said[f"{kind} {real.outcome.value}: {one.outcome.value}{how}"] += 1
     return said
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
+@batches(4, middle=10, full=300)
 @pytest.mark.soundness
-def test_random_protocols(first: int) -> None:
-    said = sum(map(compare_protocol, range(first, first + 10)), Counter())
+def test_random_protocols(seeds: range) -> None:
+    said = sum(map_examples(compare_protocol, protocols(), seeds=seeds), Counter())
     assert said["runs holds: holds by sets"] and said["runs violated: unknown"], said
 
 
-def compare_model(seed: int) -> Counter[Outcome]:
+def compare_model(made: RandomModel, choice: int) -> Counter[Outcome]:
     """The same for a random model of the whole language, in the exact encoding."""
-    made, rng, said = model_of(seed, 1), Random(seed), Counter[Outcome]()
+    rng = Random(choice)
+    said = Counter[Outcome]()
     try:
         system = compile_model(made.model(), made.predicates)
         reached = explore(system, 200) if system.initial_is_enumerable and system.labels < 200 else None
@@ -75,10 +77,10 @@ def compare_model(seed: int) -> Counter[Outcome]:
             system, {"it": negate_state_property(replace(predicate, name="it"), scope)}, {}, False, None, frozenset()
         )
         found = next(BddProver([subject], ["it"], MEMORY, lambda *_: None).findings())
-        assert isinstance(found, Proved) == (outcome is Outcome.HOLDS), f"seed {seed}\n{made}"
+        assert isinstance(found, Proved) == (outcome is Outcome.HOLDS)
         if isinstance(found, Proved):
             seen = ConfirmationScript(subject, found.proof).confirm(Limits())
-            assert seen.proved == seen.count, f"seed {seed}: {seen}\n{made}"
+            assert seen.proved == seen.count, seen
         else:
             trace = replay(system.model, found.initial, found.steps)
             assert (trace.fault is not None) == (found.name == NO_MODEL_ERROR.name)
@@ -87,9 +89,9 @@ def compare_model(seed: int) -> Counter[Outcome]:
     return said
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(15, 300, 15))])
-def test_random_models_of_the_whole_language(first: int) -> None:
-    assert len(sum(map(compare_model, range(first, first + 15)), Counter())) > 1
+@batches(15, full=300)
+def test_random_models_of_the_whole_language(seeds: range) -> None:
+    assert len(sum(map_examples(compare_model, random_models(1), choices(), seeds=seeds), Counter())) > 1
 
 
 def is_proved(model, name: str) -> bool:

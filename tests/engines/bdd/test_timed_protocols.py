@@ -7,13 +7,13 @@ from dataclasses import replace
 from random import Random
 
 import pytest
-from hypothesis import Phase, given, settings
-from hypothesis import strategies as st
 
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.bdd.protocols import explored
-from tests.random_cases import cases
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import middle
 from tests.random_models import RandomModel
 
 MODEL = """
@@ -87,7 +87,7 @@ WAITS = (
 )
 
 
-def timed_protocol(kind: str, rng: Random) -> RandomModel:
+def timed_protocol(rng: Random, kind: str) -> RandomModel:
     """Two nodes ask each other again and again. Only fairness can make them finish."""
     is_timed = kind == "timeouts"
     is_bounded = kind == "bounded links"
@@ -111,24 +111,29 @@ def timed_protocol(kind: str, rng: Random) -> RandomModel:
     return RandomModel(source, ())
 
 
-@pytest.mark.soundness
-@pytest.mark.parametrize("kind", ["timeouts", "guards", "bounded links"])
-def test_proofs_of_protocols_that_retry_agree_with_the_explorer(kind: str) -> None:
+def compare(made: RandomModel) -> Counter[tuple[Outcome, bool]]:
+    """Count the true outcomes of liveness, and whether it was proved with links as sets."""
     said = Counter[tuple[Outcome, bool]]()
+    request, truth = explored(made, 1 << 28)
+    if truth is None:
+        return said
+    for verdict in run_engine(replace(request, options={}, max_states=None), "bdd").verdicts:
+        real = truth.verdict(verdict.property).outcome
+        assert "when it is checked" not in verdict.reason, verdict.reason
+        assert verdict.outcome in (real, Outcome.UNKNOWN), verdict.property
+        if verdict.property in ("ends", "settles"):
+            said[real, "as sets" in verdict.scope] += 1
+    return said
 
-    @settings(max_examples=cases(16), derandomize=True, deadline=None, database=None, phases=[Phase.generate])
-    @given(st.integers(0, 2**32))
-    def compare(seed: int) -> None:
-        made = timed_protocol(kind, Random(seed))
-        request, truth = explored(made, 1 << 28)
-        if truth is None:
-            return
-        for verdict in run_engine(replace(request, options={}, max_states=None), "bdd").verdicts:
-            real = truth.verdict(verdict.property).outcome
-            assert "when it is checked" not in verdict.reason, f"{verdict.reason}\n{made}"
-            assert verdict.outcome in (real, Outcome.UNKNOWN), f"{verdict.property}\n{made}"
-            if verdict.property in ("ends", "settles"):
-                said[real, "as sets" in verdict.scope] += 1
 
-    compare()
-    assert said[Outcome.HOLDS, True] and said[Outcome.VIOLATED, False], said
+FIRST_SEEDS = {"timeouts": 8, "guards": 0, "bounded links": 0}
+"""By kind of protocol: with this seed it finishes, and with the next it does not."""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("kind", ["guards", middle("timeouts"), middle("bounded links")])
+@batches(2, middle=4, full=16)
+def test_proofs_of_protocols_that_retry_agree_with_the_explorer(kind: str, seeds: range) -> None:
+    shifted = [FIRST_SEEDS[kind] + seed for seed in seeds]
+    said = sum(map_examples(compare, strategy_of(timed_protocol, kind), seeds=shifted), Counter())
+    assert seeds.start or (said[Outcome.HOLDS, True] and said[Outcome.VIOLATED, False]), said

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -20,9 +19,9 @@ from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.smt.limits import Limits
 from conclave.models.ring import Ring
 from conclave.semantics.requests.request import Request
-from tests.engines.bdd.protocols import protocol
+from tests.engines.bdd.protocols import protocols
 from tests.engines.smt.breadth_first import explore
-from tests.random_cases import large
+from tests.generation.examples import batches, map_examples
 from tests.random_models import RandomModel
 
 
@@ -38,8 +37,7 @@ def refuted(subject, proof: Proof) -> str:
     return ConfirmationScript(subject, proof).confirm(Limits(), 1).refuted
 
 
-def compare(seed: int) -> str:
-    made = protocol(seed)
+def compare(made: RandomModel) -> str:
     try:
         attempt, proof, subject = views_of(made.model())
     except Unsupported as reason:
@@ -49,15 +47,15 @@ def compare(seed: int) -> str:
     if reached is None or attempt.has_model_error():
         return "no reference"
     for state in reached.distance:
-        assert _contains(attempt.encoding, proof.invariant_parts, state), f"seed {seed}\n{made}"
-    assert refuted(subject, proof) == "", f"seed {seed}\n{made}"
+        assert _contains(attempt.encoding, proof.invariant_parts, state)
+    assert refuted(subject, proof) == ""
     return "invariant"
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(12, 240, 12))])
+@batches(4, middle=12, full=240)
 @pytest.mark.soundness
-def test_random_protocols(first: int) -> None:
-    assert Counter(map(compare, range(first, first + 12)))["invariant"]
+def test_random_protocols(seeds: range) -> None:
+    assert "invariant" in map_examples(compare, protocols(), seeds=seeds)
 
 
 def test_z3_checks_each_part(monkeypatch) -> None:

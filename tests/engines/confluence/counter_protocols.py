@@ -5,6 +5,11 @@ from __future__ import annotations
 from random import Random
 from typing import NamedTuple
 
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
+from tests.random_models import RandomModel
+
 
 class Format(NamedTuple):
     """A type of messages, with the source text that builds a message and that takes it apart.
@@ -115,10 +120,8 @@ class M(Crashes):
 """
 
 
-def counter_protocol(seed: int) -> str:
-    """Return the source of the protocol with this number. Its counters may grow forever, but its links stay short."""
-    rng = Random(f"counters in messages {seed}")
-    form = FORMATS[seed % len(FORMATS)]
+def counter_protocol(rng: Random, form: Format) -> RandomModel:
+    """A random protocol. Its counters may grow forever, but its links stay short."""
     has_marks = form.carries == "Stamped"
     n = rng.choice([2, 2, 2, 3])
     crashes = rng.choice([0, 0, 1])
@@ -159,7 +162,7 @@ def counter_protocol(seed: int) -> str:
     waits += [f"all({form.kind} == 0 for m in self.net.between({link}))"]
     expire = [f"self.phase[i] = {rng.randrange(3)}", local_action()]
 
-    return TEMPLATE.format(
+    source = TEMPLATE.format(
         format=form,
         spread=rng.choice([1, 1, 1, 2]),
         mark="Term" if is_one_kind else "Counter(spread=1)",
@@ -180,3 +183,8 @@ def counter_protocol(seed: int) -> str:
         settled=rng.choice([observation(), PARITY, PARITY]),
         formula=rng.choice(["eventually", "eventually_always", "recoverable"]),
     )
+    return RandomModel(source, ())
+
+
+def counter_protocols(form: Format) -> st.SearchStrategy[RandomModel]:
+    return strategy_of(counter_protocol, form)

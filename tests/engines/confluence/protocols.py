@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 from random import Random
 from string import ascii_lowercase
 
+from hypothesis import strategies as st
+
+from tests.generation.chooser import Chooser
+from tests.generation.drawing import strategy_of
 from tests.random_models import RandomModel
 
 HEADER = """
@@ -50,13 +55,12 @@ FORMULAS = (
 )
 
 
-def protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> RandomModel:
-    """The protocol with this number. A symmetric one stays the same if the nodes are rotated.
+def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> RandomModel:
+    """A random protocol. A symmetric one stays the same if the nodes are rotated.
 
     In a ring, each node sends only to the next one.
     """
-    rng = Random(f"confluence {seed}" + " ring" * is_ring)
-    chance = lambda percent: rng.randrange(100) < percent  # noqa: E731
+    chance = Chooser(rng).chance
     has_counter, has_timer, has_cycles = chance(20), chance(8), chance(30 if is_ring else 12)
 
     def test(i: str, of_links: int = 0) -> str:
@@ -156,18 +160,25 @@ def protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> Ra
     return RandomModel("\n".join(lines) + "\n", ())
 
 
+def protocols(is_symmetric: bool = False, is_ring: bool = False) -> st.SearchStrategy[RandomModel]:
+    return strategy_of(protocol, is_symmetric, is_ring)
+
+
+def pinned_protocol(name: str) -> RandomModel:
+    return RandomModel((Path(__file__).parent / "pinned" / f"{name}.py").read_text(), ())
+
+
 VARIABLES = ("phase", "heard", "total", "clock", "budget", "net", "flag", "log", "lamp", "stage", "hour")
 EXCUSES = ("self.q()", "self.hour < 3", "self.hour < 3")
 """A violation that needs more than eager steps is met only after a state has been stored and permuted."""
 
 
-def observed_protocol(seed: int) -> RandomModel:
+def observed_protocol(rng: Random) -> RandomModel:
     """A protocol, mostly a symmetric one, with a ``lamp`` that only properties read, and with random names.
 
     A property may be about a single node, which makes its lamp live while those of other nodes are dead.
     """
-    rng = Random(f"observed {seed}")
-    source = protocol(seed, is_symmetric=rng.random() < 0.8).source
+    source = protocol(rng, is_symmetric=rng.random() < 0.8).source
     is_lit = rng.choice([True, False])
     dark_phase = rng.choice([1, 1, 2])
     lines = [
@@ -200,3 +211,7 @@ def observed_protocol(seed: int) -> RandomModel:
     for name in VARIABLES:
         source = re.sub(rf"(?<![=\w])(?<!message\.){name}\b", f"{rng.choice(ascii_lowercase)}_{name}", source)
     return RandomModel(source, ())
+
+
+def observed_protocols() -> st.SearchStrategy[RandomModel]:
+    return strategy_of(observed_protocol)

@@ -17,60 +17,59 @@ from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
-from tests.engines.confluence.protocols import protocol
+from tests.engines.confluence.protocols import pinned_protocol, protocols
+from tests.generation.examples import batches, map_examples
 from tests.models.caught import CAUGHT
 from tests.random_cases import large, some
+from tests.random_models import RandomModel
 from tests.systems.actors.copying import generated
 from tests.systems.actors.test_against_copies import class_of
 
 MEMORY = 1 << 30
 
 
-def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> Counter[str]:
+def compare_protocol(made: RandomModel) -> Counter[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
-    made, shown = protocol(seed, is_symmetric, is_ring), Counter[str]()
+    shown = Counter[str]()
     request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000, is_bounded=True)
     reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
     if reduced.figures is None or reduced.figures.states > request.max_states:
         return Counter(["no reduction"])
-    truth, place = (
-        run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True})),
-        f"seed {seed}\n{made}",
-    )
+    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}))
     error, reduced_error = (run.verdict(NO_MODEL_ERROR.name) for run in (truth, reduced))
     if error.outcome is Outcome.MODEL_ERROR:
         is_full_link = error.overflow is not None and error.overflow.size.name == "net"
         expected = (Outcome.MODEL_ERROR, Outcome.UNKNOWN)
-        assert reduced_error.outcome in expected, place
-        assert is_full_link or reduced_error.cause is not Cause.UNSUPPORTED, place
+        assert reduced_error.outcome in expected
+        assert is_full_link or reduced_error.cause is not Cause.UNSUPPORTED
         shown["model error"] += 1
     for verdict in reduced.verdicts:
         real = truth.verdict(verdict.property)
         if Outcome.UNKNOWN not in (verdict.outcome, real.outcome):
             # A reduction may skip the states with a leader, so it cannot tell that there is none.
-            assert verdict.outcome is real.outcome, place
-            assert (verdict.vacuous is None) == (real.vacuous is None or real.is_leaderless), place
-            assert verdict.horizon or not real.horizon, place
+            assert verdict.outcome is real.outcome
+            assert (verdict.vacuous is None) == (real.vacuous is None or real.is_leaderless)
+            assert verdict.horizon or not real.horizon
             shown[f"{'runs' if verdict.property.startswith('claim') else 'states'} {real.outcome.value}"] += 1
     if truth.figures is not None and truth.figures.complete and reduced.figures.complete:
         if not any("never read" in note for note in reduced.notes):
             ends = [(run.figures.terminal, run.figures.quiescent) for run in (reduced, truth)]
-            assert ends[0] == ends[1], place
+            assert ends[0] == ends[1]
         shown["fewer states"] += reduced.figures.states < truth.figures.states
         shown["symmetry"] += reduced.figures.representatives is not None
     return shown
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("first", [0, *map(large, range(20, 2000, 20))])
-def test_random_protocols(first: int) -> None:
-    shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
+@batches(4, middle=20, full=2000)
+def test_random_protocols(seeds: range) -> None:
+    shown = sum(map_examples(compare_protocol, protocols(), seeds=seeds), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("first", range(0, 600, 20))
-def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
+@batches(20, full=600)
+def test_random_rings(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     """A node that hears from one other has a stubborn set whenever a message waits for it."""
     sizes, prove = [], reduced_check.find_reduction
 
@@ -80,24 +79,23 @@ def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
         yield reduction
 
     monkeypatch.setattr(reduced_check, "find_reduction", spy)
-    shown = sum((compare_protocol(seed, is_ring=True) for seed in range(first, first + 20)), Counter())
+    shown = sum(map_examples(compare_protocol, protocols(is_ring=True), seeds=seeds), Counter())
     assert shown["states holds"] and sum(map(bool, sizes)) >= 5, (shown, sizes)
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("first", range(0, 300, 10))
-def test_random_symmetric_protocols(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
+@batches(10, full=300)
+def test_random_symmetric_protocols(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
-    shown = sum((compare_protocol(seed, True) for seed in range(first, first + 10)), Counter())
-    assert first or shown["symmetry"], shown
+    shown = sum(map_examples(compare_protocol, protocols(is_symmetric=True), seeds=seeds), Counter())
+    assert seeds.start or shown["symmetry"], shown
 
 
 def test_eager_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The path of representatives to this protocol's model error cannot be lifted."""
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
-    assert compare_protocol(277, True)["model error"]
+    assert compare_protocol(pinned_protocol("unliftable"))["model error"]
 
 
 def compare_actors(seed: int) -> bool:

@@ -12,8 +12,10 @@ from conclave.engines.search import exploration
 from conclave.engines.search.memory import state_graph
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
-from tests.engines.confluence.protocols import protocol
+from tests.engines.confluence.protocols import protocols
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
+from tests.random_models import RandomModel
 
 
 @pytest.fixture
@@ -45,14 +47,17 @@ def test_the_proof_goes_on_if_there_are_many_states() -> None:
 
 
 @pytest.mark.usefixtures("costly")
-@pytest.mark.parametrize("seed", range(1, 1 + cases(16)))
+@pytest.mark.parametrize("is_brief", [False, True])
 @pytest.mark.soundness
-def test_random_protocols(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    if seed % 2:  # the explorer's attempt ends at its first report
+def test_random_protocols(is_brief: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    if is_brief:  # the explorer's attempt ends at its first report
         monkeypatch.setattr(exploration, "_FIRST_SLICE", 1e-6)
         monkeypatch.setattr(engine, "_FEW_STATES", 0.5)
+    map_examples(compare, protocols(), seeds=range(is_brief, cases(16), 2))
 
-    request = Request(protocol(seed, False, False).model(), memory=1 << 30, threads=1, max_states=100_000)
+
+def compare(made: RandomModel) -> None:
+    request = Request(made.model(), memory=1 << 30, threads=1, max_states=100_000)
     run = run_engine(request, "por")
     truth = run_engine(replace(request, options={"exhaustive": True}), "explorer")
     for verdict in run.verdicts:

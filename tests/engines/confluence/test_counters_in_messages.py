@@ -2,6 +2,7 @@
 
 from collections import Counter as Tally
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
@@ -30,8 +31,9 @@ from conclave.engines.bdd.subject import SLOTS
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
-from tests.engines.confluence.counter_protocols import FORMATS, counter_protocol
-from tests.random_cases import large
+from tests.engines.confluence.counter_protocols import FORMATS, counter_protocols
+from tests.generation.examples import batches, map_examples
+from tests.random_models import RandomModel
 
 MEMORY = 1 << 30
 
@@ -41,15 +43,13 @@ def model_of(source: str, file: Path) -> Model:
     return find_model(str(file))()
 
 
-def compare(seed: int, folder: Path) -> Tally[str]:
+def compare(made: RandomModel, folder: Path) -> Tally[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
-    source = counter_protocol(seed)
-    place = f"seed {seed}\n{source}"
-    model = model_of(source, folder / f"protocol_{seed}.py")
+    model = model_of(made.source, folder / f"protocol_{abs(hash(made))}.py")
     request = Request(model, memory=MEMORY, threads=1, has_company=True, max_states=200_000)
     reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
     if reduced.figures is None:
-        assert "finds no step" in reduced.verdicts[0].reason, place
+        assert "finds no step" in reduced.verdicts[0].reason
         return Tally(["no reduction"])
 
     truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
@@ -57,25 +57,28 @@ def compare(seed: int, folder: Path) -> Tally[str]:
     for verdict in reduced.verdicts:
         real = truth.verdict(verdict.property)
         if Outcome.UNKNOWN not in (verdict.outcome, real.outcome):
-            assert verdict.outcome is real.outcome, place
-            assert verdict.horizon or not real.horizon, place
+            assert verdict.outcome is real.outcome
+            assert verdict.horizon or not real.horizon
             shown[real.outcome.value] += 1
 
     assert truth.figures is not None
     if truth.figures.complete:
-        assert reduced.verdict(NO_MODEL_ERROR.name).outcome is Outcome.HOLDS, place
+        assert reduced.verdict(NO_MODEL_ERROR.name).outcome is Outcome.HOLDS
         shown["fewer states"] += reduced.figures.states < truth.figures.states
         if not any("never read" in note for note in reduced.notes):
-            assert reduced.figures.terminal == truth.figures.terminal, place
-            assert reduced.figures.quiescent == truth.figures.quiescent, place
+            assert reduced.figures.terminal == truth.figures.terminal
+            assert reduced.figures.quiescent == truth.figures.quiescent
     return shown
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(len(FORMATS), 300, len(FORMATS)))])
 @pytest.mark.soundness
-def test_random_protocols(first: int, tmp_path: Path) -> None:
-    shown = sum((compare(seed, tmp_path) for seed in range(first, first + len(FORMATS))), Tally())
-    assert first or (shown["fewer states"] >= 3 and shown["holds"]), shown
+@batches(len(FORMATS), full=300)
+def test_random_protocols(seeds: range, tmp_path: Path) -> None:
+    shown = Tally[str]()
+    for k, form in enumerate(FORMATS):
+        turn = seeds[k :: len(FORMATS)]
+        shown = sum(map_examples(partial(compare, folder=tmp_path), counter_protocols(form), seeds=turn), shown)
+    assert seeds.start or (shown["fewer states"] >= 3 and shown["holds"]), shown
 
 
 Term = Counter(spread=2)

@@ -4,7 +4,6 @@ from collections import Counter
 from dataclasses import replace
 
 import pytest
-from hypothesis import given, settings
 
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.por.endless_runs import EndlessRuns
@@ -12,9 +11,9 @@ from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.generation import retries as generated
+from tests.generation.examples import batches, map_examples
 from tests.generation.retries import LEADS, Action, Retries, retries
 from tests.language.snippets import load_class
-from tests.random_cases import cases
 
 KEEPS_PHASE = (0, 1, 2, LEADS)
 
@@ -41,7 +40,8 @@ def compare(election: Retries) -> None:
 
 
 @pytest.mark.soundness
-def test_generated_elections(monkeypatch: pytest.MonkeyPatch) -> None:
+@batches(3, middle=20, full=80)
+def test_generated_elections(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     has_lasting = Counter()
     lasting_transitions = EndlessRuns.lasting_transitions
 
@@ -51,7 +51,7 @@ def test_generated_elections(monkeypatch: pytest.MonkeyPatch) -> None:
         return lasting
 
     monkeypatch.setattr(EndlessRuns, "lasting_transitions", spy)
-    settings(max_examples=cases(80), derandomize=True)(given(retries())(compare))()
+    map_examples(compare, retries(), seeds=seeds)
     assert has_lasting[True] and has_lasting[False], has_lasting
 
 

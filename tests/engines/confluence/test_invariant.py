@@ -4,7 +4,7 @@ from dataclasses import replace
 from random import Random
 
 import pytest
-from hypothesis import Phase, given, settings
+from hypothesis import given
 
 from conclave import UNLIMITED
 from conclave.engines.confluence.commutation import AbstractSystem
@@ -12,6 +12,7 @@ from conclave.engines.confluence.timing import due_cells
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.engines.confluence.test_endless_runs import model_of
+from tests.generation.drawing import seeded
 from tests.generation.retries import Retries, retries
 from tests.random_cases import cases
 
@@ -56,7 +57,7 @@ def assert_invariant_holds(model) -> None:
 @pytest.mark.soundness
 @pytest.mark.parametrize("faults", FAULTS, ids=lambda faults: ", ".join(faults))
 def test_reachable_states_satisfy_it(faults: dict[str, int]) -> None:
-    @settings(max_examples=cases(12), derandomize=True, phases=[Phase.generate])
+    @seeded(cases(12))
     @given(retries())
     def check(election: Retries) -> None:
         assert_invariant_holds(model_of(replace(election, parameters=election.parameters | faults | {"n": 2})))

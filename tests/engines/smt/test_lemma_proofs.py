@@ -27,7 +27,9 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
 from tests.engines.smt import ending_models, far_lamports
 from tests.engines.smt.ending_models import FLAWED, SOUND
-from tests.random_cases import cases, some
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import some
 from tests.random_models import RandomModel
 
 
@@ -189,7 +191,7 @@ _LEMMAS = (
 )
 
 
-def random_protocol(random: Random) -> Model:
+def random_protocol(random: Random) -> RandomModel:
     """Two nodes that go through four phases, with a few chances of a livelock, a deadlock or an unfair step."""
 
     def maybe(chance: float, choices: tuple[str, ...], otherwise: str = "pass") -> str:
@@ -221,7 +223,7 @@ def random_protocol(random: Random) -> Model:
 """
     for k, text in enumerate(random.sample(_LEMMAS, 2)):
         source += f"    @lemma\n    def lemma_{k}(self): return all({text} for i in self.Node)\n"
-    return RandomModel(source, ()).model()
+    return RandomModel(source, ())
 
 
 def compare_with_explorer(model: Model, tally: Counter[str], properties: tuple[str, ...] = ()) -> None:
@@ -239,11 +241,15 @@ def compare_with_explorer(model: Model, tally: Counter[str], properties: tuple[s
 
 
 @pytest.mark.soundness
-def test_random_protocols() -> None:
-    tally: Counter[str] = Counter()
-    for seed in range(cases(32)):
-        compare_with_explorer(random_protocol(Random(seed)), tally)
-    assert min(tally["proved, holds"], tally["open, violated"]) >= cases(32) // 2, tally
+@batches(4, middle=8, full=32)
+def test_random_protocols(seeds: range) -> None:
+    def compare(made: RandomModel) -> Counter[str]:
+        tally: Counter[str] = Counter()
+        compare_with_explorer(made.model(), tally)
+        return tally
+
+    tally = sum(map_examples(compare, strategy_of(random_protocol), seeds=seeds), Counter())
+    assert min(tally["proved, holds"], tally["open, violated"]) >= len(seeds) // 2, tally
 
 
 # Mistakes and mutants of the shipped models.

@@ -6,6 +6,7 @@ import random
 from collections import Counter
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.smt.effort import METHODS, Effort
@@ -16,8 +17,8 @@ from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.transitions.system import Predicate, TransitionSystem
 from tests.engines.smt.breadth_first import Reached, explore, never_at, verdict
-from tests.random_cases import cases
-from tests.random_models import model_of
+from tests.generation.examples import batches, choices, map_examples
+from tests.random_models import RandomModel, random_models
 
 MOST = 400
 """States of a model, at most."""
@@ -37,10 +38,9 @@ def questions(system: TransitionSystem, reached: Reached, rng: random.Random) ->
     return found
 
 
-def compare(seed: int, seconds: float = 0.4) -> Counter[tuple[str, Outcome]]:
+def compare(made: RandomModel, choice: int, seconds: float = 0.4) -> Counter[tuple[str, Outcome]]:
     """Ask every engine about a random model; how often each came to which outcome."""
-    rng = random.Random(f"engines {seed}")
-    made = model_of(seed, rng.choice([1, 1, 2]))
+    rng = random.Random(choice)
     outcomes: Counter[tuple[str, Outcome]] = Counter()
     try:
         system = compile_model(made.model(), made.predicates)
@@ -61,7 +61,7 @@ def compare(seed: int, seconds: float = 0.4) -> Counter[tuple[str, Outcome]]:
             outcomes[engine, found.outcome] += 1
             if found.outcome is Outcome.UNKNOWN:
                 continue
-            title = f"seed {seed}, {engine}, {predicate.name}, {scope}: {found}\n{made}"
+            title = f"{engine}, {predicate.name}, {scope}: {found}"
             assert (found.outcome is Outcome.HOLDS) == (outcome is Outcome.HOLDS), title
             if length is not None:
                 assert found.initial is not None and len(found.steps) >= length, title
@@ -72,10 +72,10 @@ def compare(seed: int, seconds: float = 0.4) -> Counter[tuple[str, Outcome]]:
     return outcomes
 
 
-@pytest.mark.parametrize("first", range(0, cases(48), 12))
-def test_no_engine_contradicts_breadth_first_search(first: int) -> None:
-    total: Counter[tuple[str, Outcome]] = Counter()
-    for seed in range(first, first + 12):
-        total += compare(seed)
+@pytest.mark.soundness
+@batches(12, full=48)
+def test_no_engine_contradicts_breadth_first_search(seeds: range) -> None:
+    models = st.sampled_from([1, 1, 2]).flatmap(random_models)
+    total = sum(map_examples(compare, models, choices(), seeds=seeds), Counter())
     for engine in METHODS:
         assert total[engine, Outcome.HOLDS] and total[engine, Outcome.VIOLATED] + total[engine, Outcome.MODEL_ERROR]
