@@ -1,4 +1,10 @@
-"""Runs work on the machines of a Ray cluster. Ray is imported only when a cluster is requested."""
+"""Runs work on the machines of a Ray cluster. Ray is imported only when a cluster is requested.
+
+Start at ``open_cluster``, which connects and waits for a free processor. A task is a pickled function with its
+arguments, and comes back as a future with its result or its exception. The files of the model travel with it
+(``sent_files.py``), so the machines need no shared disk. They need the same Conclave, though: a task first compares a
+hash of the installed source with the caller's, and refuses to run if the two differ.
+"""
 
 import hashlib
 import logging

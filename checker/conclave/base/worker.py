@@ -1,4 +1,12 @@
-"""Work in another process, which can report, be paused and be ended. It never outlives this process."""
+"""Work in another process, which can report, be paused and be ended. It never outlives this process.
+
+A ``Worker`` is a fork, so it inherits the model and needs nothing pickled but its messages (``channel.py``). Its last
+message is the exception that ended the work, if any, which the reader of the messages raises. Signals pause and end it,
+so the work need not cooperate, and may be in native code. It also watches a socket whose other end only this process
+holds: Linux kills it when that end closes, however this process ends. Other systems use ``parent.py``.
+
+A ``FreshWorker`` starts a new interpreter instead. Only one that holds a lock may finish after a normal exit.
+"""
 
 from __future__ import annotations
 

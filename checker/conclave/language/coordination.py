@@ -1,4 +1,10 @@
-"""``Coordination``: a coordination service in the style of ZooKeeper, etcd, Consul and the Kubernetes API."""
+"""``Coordination``: a coordination service in the style of ZooKeeper, etcd, Consul and the Kubernetes API.
+
+The service is written in the modeling language itself, so every engine can check a model that derives from it. It has
+no network: a call is a method that changes the service's variables within the caller's step, which makes it atomic.
+What happens later has rules of its own: the event of a watch, the loss of a connection, the end of a session. A file is
+known by its rank in a queue and not by a growing number, so the states stay finite.
+"""
 
 from collections.abc import Mapping
 from typing import Any, NoReturn

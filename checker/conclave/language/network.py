@@ -1,4 +1,10 @@
-"""Networks: point-to-point links with a message type, a delivery order, a capacity and faults."""
+"""Networks: point-to-point links with a message type, a delivery order, a capacity and faults.
+
+A network has three forms. ``Network`` is the declaration in a class; start reading there. Binding resolves it to
+``Links``, whose type is that of an ordinary variable: a map from source and target to a queue, a bag, or the set of
+messages ever sent. ``NetworkView`` is what a rule gets for ``self.net``, and changes that variable. Receiving, losing
+and duplicating a message are steps, whose rules come from ``classes/bound_rules.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""Parameters of a model: ``n = Param(3)``, or with a value for each node, ``Param(4, per=Node)``."""
+"""Parameters of a model: ``n = Param(3)``, or with a value for each node, ``Param(4, per=Node)``.
+
+``Param`` returns a ``Parameter``, which is two things. In the body of the class it is an ``Expression``, so that
+``Range(n + 1)`` can wait for the value. On a bound model it is a descriptor that reads the value and refuses to change
+it. The default fixes the type. Each kind of parameter validates its values, and reads and writes them in the syntax of
+the command line. A non-integer is an exact fraction, so probabilities are not rounded.
+"""
 
 import re
 from collections.abc import Mapping

@@ -1,4 +1,10 @@
-"""The decorators that turn a method into a rule, and the guards ``when`` and ``within``."""
+"""The decorators that turn a method into a rule, and the guards ``when`` and ``within``.
+
+A decorator does not wrap its method, whose source the compiler has to read. It checks its arguments and attaches them
+as a ``RuleMark``; ``classes/bound_rules.py`` makes a rule of that once the parameters have values. The guards are
+ordinary functions that the method calls anywhere in its body: a false ``when`` disables the step, and a false
+``within`` cuts it off at the horizon.
+"""
 
 from __future__ import annotations
 

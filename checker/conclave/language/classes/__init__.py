@@ -1,1 +1,14 @@
-"""How a class becomes a model: its declarations are collected, and bound to the values of parameters."""
+"""How a class becomes a model: its declarations are collected, and bound to the values of parameters.
+
+``language/model.py`` calls the stages in their order:
+
+1. When the class is defined, ``declarations.py`` collects its parameters, types and variables, and the methods that
+   have the mark of a decorator (``marks.py``).
+2. When it is instantiated, ``binding.py`` resolves them for the given parameters, and ``bound_rules.py`` makes the
+   rules.
+3. ``model_state.py`` lists the initial states, and holds the state that rules read and write through ``self``.
+
+``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``overriding.py`` warns of
+a method that replaces one of the environment by accident, and ``constructors.py`` suggests declarations in place of a
+constructor.
+"""

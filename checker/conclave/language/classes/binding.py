@@ -1,4 +1,10 @@
-"""Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values."""
+"""Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values.
+
+``bind`` turns a new instance into a ``BoundModel``, in which every type is finite. It goes in the order of dependence:
+parameters, variables, rules, the author's ``check_parameters``, initial values. On the way it adds what the model does
+not declare: counters of faults, the variables and rules of external processes and timeouts, and the tick. If an initial
+value does not fit an open size, binding starts again with a larger one.
+"""
 
 from collections.abc import Container, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,4 +1,10 @@
-"""Rules with resolved parameter types, built from the decorated methods of a bound model."""
+"""Rules with resolved parameter types, built from the decorated methods of a bound model.
+
+A decorator leaves a ``RuleMark`` on its method. ``bound_rules`` checks that mark against the method's signature, and
+makes a ``Rule`` of the two, which is what the interpreter, the compiler and the reports know of a step. It settles what
+the author may leave unsaid: the acting node, the fairness, and who receives by which rule. Where a wrong guess of the
+acting node would remove runs, it raises ``ModelMistake`` instead. The faults of links are rules without a method.
+"""
 
 import inspect
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence

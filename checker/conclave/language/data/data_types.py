@@ -1,4 +1,10 @@
-"""Concrete types for Python's own data declarations: ``Literal`` strings, record classes, and unions of records."""
+"""Concrete types for Python's own data declarations: ``Literal`` strings, record classes, and unions of records.
+
+Each derives from a type in ``types.py``, so engines see only its leaves. A value of a record class is stored as the
+tuple of its fields, which is right only if the class is plain data: ``custom_behavior`` names what makes it more. A
+union is one record, with a tag and the fields of all variants. The unused fields hold their first values, so that equal
+values have equal leaves. ``LiteralType`` is the smallest example of a type.
+"""
 
 import collections
 import dataclasses

@@ -1,4 +1,10 @@
-"""The sets of initial values of variables, either listed or described symbolically."""
+"""The sets of initial values of variables, either listed or described symbolically.
+
+``declared_values`` evaluates the ``initial=`` of a declaration, or else combines those of its parts. The result is an
+``InitialValues``: a list, all permutations, or all values of the type. The last two can be counted and tested without
+being enumerated, since they may be too many for anything but a solver. The initial states of a model are the
+combinations of these values that satisfy its ``@initial`` conditions; see ``language/classes/model_state.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,1 +1,10 @@
-"""The mix-ins that add faults to a model, and the budgets that limit them."""
+"""The mix-ins that add faults to a model, and the budgets that limit them.
+
+A mix-in is itself a model, with parameters, variables and ``@fault`` rules, so engines need to know nothing of it.
+Start with ``crashes.py``. ``clocks.py`` adds pauses, hangs and drift to it, and ``language/partitions.py`` adds
+partitions, on which ``detector.py`` builds its suspicions. ``links.py`` has the parameters for loss, duplication and
+reordering. ``language/election.py`` combines them all.
+
+Two modules take part in binding any model: ``fault_bounds.py`` gives a fault the budget that a parameter names, and
+``party_crashes.py`` adds the crashes and restarts of external processes.
+"""

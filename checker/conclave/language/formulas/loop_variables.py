@@ -1,4 +1,10 @@
-"""Early binding of loop variables in predicates. Python's closures bind late, and would see only the last value."""
+"""Early binding of loop variables in predicates. Python's closures bind late, and would see only the last value.
+
+In ``[eventually(lambda m: m.leads(i)) for i in nodes]``, every predicate would be about the last node, and the formula
+would say less than it seems to. ``bind_loop_variables`` copies such a function with closure cells of its own. The
+source shows which of its free variables a loop assigns, and the call stack whether that loop is still in the iteration
+that created the function. If it is not, the intended value is lost, and the model is refused rather than checked.
+"""
 
 import ast
 import inspect
