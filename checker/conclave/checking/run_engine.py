@@ -1,6 +1,6 @@
 """The entry point to all engines: takes a request to its final verdicts.
 
-``run_engine`` is the outline of a check. It validates the options, and has the model's ``Subject`` ask the engine,
+``run_engine`` is the outline of a check. It validates the options, and has the model's ``Checker`` ask the engine,
 with larger sizes after each overflow. A property that the engine skips, or has no time for, becomes *unknown*. The
 verdicts are then tested beyond the horizon (``beyond/``) and under other timing (``timing/``), and get their notes
 and warnings. ``dispatch`` only asks the engine, for callers that need a quick search.

@@ -1,7 +1,7 @@
 """Finds the parameters that were given and can have no effect, so that no verdict seems to cover them.
 
 An example is ``restarts=1`` without any crash. For a model of rules, the test is syntactic and errs on the side of
-silence: any mention of a name in the model's files counts as a use. For actors, the ``Subject`` knows after a
+silence: any mention of a name in the model's files counts as a use. For actors, the ``Advisor`` knows after a
 complete search which faults nothing would have noticed.
 """
 

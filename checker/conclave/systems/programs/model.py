@@ -130,8 +130,8 @@ class ProgramSystem(ProgramLinks):
         """Return whether a property needs time to pass, even if no timer runs."""
         return False
 
-    # Observations for the properties. The rules call the first two, since a property of the program's class may be
-    # named ``takes_turns`` or ``has_ended``.
+    # Observations for the properties. The rules call the first two, since the program's class may have a parameter or
+    # property named ``takes_turns`` or ``has_ended``.
 
     def __is_lock__(self) -> bool:
         return self._constants.is_lock

@@ -13,14 +13,13 @@ from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, cast
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
@@ -99,7 +98,7 @@ class ProgramChecker(ActorChecker):
 
     def __init__(self, model: Model) -> None:
         super().__init__(model)
-        self._rebinder = _rebinder_of(model)
+        self._rebinder = ProgramRebinder.of(model)
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
         obstacle = ProgramAdvisor(self.model).left_out_by_default().get(leaderless.LEADER_WITHIN)
@@ -209,10 +208,6 @@ class LiveRebinder(ProgramRebinder):
             LiveBinder.template = None
 
 
-def _rebinder_of(model: Model) -> ProgramRebinder:
-    return cast(ProgramRebinder, Rebinder.of(model))
-
-
 class ProgramReplayer(ActorReplayer):
     model: ProgramSystem
 
@@ -230,7 +225,7 @@ class ProgramReplayer(ActorReplayer):
         return {"is_live": isinstance(self.model, LiveSystem), **self.model._constants.world.tuning()}
 
     def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
-        model = self.model if setup.get("is_live") else _rebinder_of(self.model).for_search()
+        model = self.model if setup.get("is_live") else ProgramRebinder.of(self.model).for_search()
         return replay_tuned(model, setup, attempt)
 
 
@@ -337,12 +332,8 @@ def _binder_for(config: ActorConfig) -> Binder:
     return LiveBinder() if can_run_live(config) else ProgramBinder()
 
 
-PROGRAMS = SubjectKind(
-    _system_for,
-    _binder_for,
-    facets=(
-        *(LiveTraits, LiveChecker, LiveRebinder, LiveReplayer),
-        *(ProgramTraits, ProgramChecker, ProgramRebinder, ProgramReplayer),
-        *(ProgramCode, ProgramWording, ProgramNarrator, ProgramAdvisor),
-    ),
-)
+_LIVE_FACETS = (LiveTraits, LiveChecker, LiveRebinder, LiveReplayer)
+_SEARCH_FACETS = (ProgramTraits, ProgramChecker, ProgramRebinder, ProgramReplayer)
+_COMMON_FACETS = (ProgramCode, ProgramWording, ProgramNarrator, ProgramAdvisor)
+
+PROGRAMS = SubjectKind(_system_for, _binder_for, facets=_LIVE_FACETS + _SEARCH_FACETS + _COMMON_FACETS)

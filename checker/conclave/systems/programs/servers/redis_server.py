@@ -8,7 +8,6 @@ passes. Its expiry is a step of its own, which may come before or after a reques
 
 import re
 from collections.abc import Iterable
-from importlib import import_module
 from typing import Any
 
 from conclave.base.errors import ModelMistake
@@ -215,10 +214,11 @@ def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
 
 def _commands() -> Any:
     try:
-        return import_module("conclave.systems.programs.servers.redis_commands")
+        import conclave.systems.programs.servers.redis_commands as commands
     except ImportError as error:
         remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.*'"
         raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
+    return commands
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:

@@ -1,7 +1,6 @@
 """``PostgresServer``: the party that keeps the state between steps. The SQL is loaded when it starts."""
 
 from collections.abc import Iterable
-from importlib import import_module
 from typing import Any, ClassVar
 
 from conclave.base.errors import ModelMistake
@@ -62,12 +61,12 @@ class PostgresServer(Server):
 
     def _take(self, event: tuple[Any, ...]) -> None:
         try:
-            tuning = import_module(f"{__package__}.tuning")
+            from conclave.systems.programs.servers.postgres.tuning import take_step
         except ImportError as error:
             remedy = "install the extra postgres, or pip install 'pglast>=8,<9'"
             raise ModelMistake(f"PostgresServer needs pglast and sqlite3: {error}", remedy) from None
 
-        step = tuning.take_step(self, self._state, event)
+        step = take_step(self, self._state, event)
         self._state = step.state
         self._deadlines = step.deadlines
         self.disk["_committed"] = step.durable
