@@ -161,3 +161,21 @@ def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
     suite.write_text(recorded)
     main(["check", "outbid.toml", "--record"])
     assert "recorded_with" in suite.read_text() and '"violated"' in suite.read_text()
+
+
+@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+@pytest.mark.parametrize("subject", ["model", "actor", "program"])
+def test_a_saved_run_is_replayed(subject: str, kept: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["replay", f"{subject}.json", "--json"]) == EXIT_FAILED
+    assert json.loads(capsys.readouterr().out)["result"] == "still violated"
+
+
+@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+def test_a_lemma_file_is_proved(kept: Path) -> None:
+    assert main(["run", "./greeting_proof.py", "--property", "uniqueness", "--engine", "every-n"]) == EXIT_OK
+
+
+@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+def test_the_suite_of_a_program_is_as_expected(kept: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["check", "program.toml"]) == EXIT_OK
+    assert "warning" not in capsys.readouterr().out
