@@ -1,8 +1,21 @@
-"""Checking a model: from its name and parameters to a verdict for each property.
+"""How a question gets its verdicts: all that happens between a model's name and the engines, and back.
 
-Start with ``run_engine.py``, the entry point, and ``engine.py``, the interface of the engines in ``adapters/``.
-``loading/`` finds the model, and ``sizes/`` chooses its open sizes. After an engine, ``beyond/`` looks past the
-horizon, ``timing/`` tries more early timeouts, and ``shared_counterexamples.py`` lets one run refute further
-properties. ``verdicts/``, ``hints/`` and ``quantitative/`` make the parts of a result. ``shrinking/`` and ``saved/``
-work on its counterexamples.
+Start with ``run_engine.py``, the entry point, and ``engine.py``, the interface of an engine. A check goes this way:
+
+1. ``loading/`` finds the model, and ``sizes/`` chooses the sizes that its author has left open.
+2. An engine in ``adapters/`` answers. The default engine lets several take turns.
+3. ``verdicts/`` makes verdicts of its findings, ``quantitative/`` adds bounds and probabilities, and ``hints/`` advice.
+4. Before *holds*, ``beyond/`` looks past the horizon, and ``timing/`` tries more early timeouts.
+5. After *violated*, ``shared_counterexamples.py`` lets the run refute further properties, ``shrinking/`` rids it of
+   needless faults and steps, and ``saved/`` writes it to a file, or replays such a file in a changed model.
+
+``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
+
+A slow machine may say *unknown* where a fast one has a verdict. Its speed has three further effects:
+
+* If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
+* It decides which engine answers first, and how far proofs are tested in small instances
+  (``adapters/every_n/small_instances.py``).
+* It decides which process takes a shared query. Z3's step count depends on earlier queries, so a query near its limit
+  may succeed in one run only.
 """

@@ -1,6 +1,10 @@
-"""The user interfaces: the ``conclave`` command, the Python API and the pytest plugin.
+"""What users call and see: the command ``conclave``, the Python interface and the plugin for pytest.
 
 Start with ``main.py``, which dispatches to one module per subcommand. Each has ``add_to``, which adds its parser, and
-``run``, which returns the exit status; ``run.py`` is typical. The ``show*.py`` modules format results for the terminal.
-``api.py`` is the Python interface. Imports are local to functions to keep start-up fast.
+``run``, which returns the exit status; ``run.py`` is typical. Imports are local to functions, to keep start-up fast.
+
+* ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
+* ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
+* ``api.py`` is the Python interface, and ``public_names.py`` lists what ``import conclave`` offers.
+* ``new_election/`` has the files that ``conclave new`` writes.
 """

@@ -1,6 +1,24 @@
-"""The modeling language: everything that a model can declare, as a DSL embedded in Python.
+"""What a model may say: the modeling language, which is embedded in Python.
 
-Start with ``model.py`` and ``rules.py``. ``domains.py`` declares types, ``types.py`` has their concrete forms, and
-``values.py`` the views through which rules change a state. Properties are in ``properties.py`` and ``formula.py``.
-``election.py`` combines the fault models into the base class of all leader elections.
+Start with ``model.py`` and ``rules.py``, then read ``election.py``, the base class of all leader elections.
+
+* State: ``params.py`` has the parameters, ``data/`` the types of variables, and ``network.py`` the links.
+* Time: ``timeouts/`` has ``@timeout``, and ``timers.py`` the timers that count ticks.
+* The environment: ``faults/`` and ``partitions.py`` have the faults. A *party* (``party.py``) is a process that is no
+  node, such as the service in ``coordination.py``; it is *prompt* if its steps are urgent, as in timed automata.
+* Properties: ``properties.py`` has the decorators, ``formulas/`` the temporal operators, and ``lemmas.py`` what an
+  author adds to a proof. A witness is the violation of an invariant, and a property of steps is the invariant that all
+  steps out of a state are allowed.
+* ``classes/`` makes a bound model of a class, and ``diagnostics/`` tells its author of mistakes. A warning at the
+  verdicts takes one call of ``warn`` (``diagnostics/warnings.py``).
+* A new name in a base class or a shipped model is listed in ``compatibility/``, so that users' subclasses keep theirs.
+
+``ModelFault`` is the exception for a model error in a reachable state, and ``ModelMistake`` that for an invalid model.
+Everywhere else, a *fault* is a failure in the modeled system, such as a crash.
+
+The guide of ``data/`` says how to declare a new type. The compiler needs its symbolic value, conversions and
+comparisons (``semantics/compiler/typed_values.py``, ``semantics/compiler/conversion.py``,
+``semantics/compiler/comparison.py``). These modules distinguish types, too: ``engines/search/symmetry/renaming.py``,
+``engines/every_n/translation/declarations.py``, ``command/reports/outputs/itf.py`` and
+``command/reports/standalone/model_data.py``. Its test goes into ``tests/language/test_data_types.py``.
 """

@@ -1,5 +1,13 @@
-"""Checks of real systems against a model.
+"""Real code and logs, held against the model checker. The core knows nothing of this wing.
 
-``logs/`` does trace validation: it checks that logs are a run of the model; start with ``logs/explain.py``.
-``conformance/`` tests a Python implementation along runs of the model; start with ``conformance/conform.py``.
+Two packages make a model of Python code, which the engines then check like any other. Start with the first.
+
+* ``actors/``: classes with handlers, written for Conclave, which also run on a real network.
+* ``programs/``: unmodified programs, on a virtual machine with threads, sockets, files, clocks and stores such as
+  Redis. A program is an actor to everything else.
+
+Two packages compare a system with a model that exists already.
+
+* ``logs/``: trace validation. It checks that logs are a run of the model, and explains their elections.
+* ``conformance/``: model-based testing. It drives an implementation in Python along the runs of the model.
 """
