@@ -2,7 +2,7 @@
 
 ``program.py`` is the user's interface. ``conclave run examples/redis_lock.py n=2 pauses=1`` goes this way:
 
-1. ``actors/build.py`` makes a model class of the ``Program``. Its rules (``actors/model.py``, ``links.py``,
+1. ``build.py`` makes a model class of the ``Program``. Its rules (``actors/model.py``, ``links.py``,
    ``model.py``) are the environment: links, time and faults. The state of a process is one number in that model, and a
    rule *looks up* what the process does with an event. The core reaches all this through ``subject.py``.
 2. ``process.py`` turns an event into a step: it wakes a thread, runs all threads until they wait, and collects the
