@@ -24,7 +24,8 @@ sys.dont_write_bytecode = False
 # The threshold of the command. With the default one, the collector keeps scanning all tests that were collected.
 gc.set_threshold(250_000, 20, 20)
 
-settings.register_profile("conclave", deadline=None)  # how long an example takes depends on what else the machine does
+# Each run has the same examples. How long one takes depends on what else the machine does.
+settings.register_profile("conclave", derandomize=True, deadline=None)
 settings.load_profile("conclave")
 
 
@@ -47,8 +48,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
     # Hypothesis parses all imported modules for constants to draw. That takes seconds, and makes the examples of a
     # seeded test depend on the tests that are collected with it.
-    if not random_cases.is_full:
-        providers.is_local_module_file = lambda path: False
+    providers.is_local_module_file = lambda path: False
 
     from conclave.checking.loading import dependencies
 

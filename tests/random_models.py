@@ -28,15 +28,15 @@ from conclave.language.properties import Property, Scope
 from tests.generation.chooser import Chooser
 from tests.generation.drawing import strategy_of
 from tests.generation.models import write_model
+from tests.generation.source import Source
 
 _NUMBERS = count()
 
 
-@dataclass(frozen=True)
-class RandomModel:
+@dataclass(frozen=True, repr=False)
+class RandomModel(Source):
     """A model class made of random source text. ``predicate_names``: the methods that are its properties."""
 
-    source: str
     predicate_names: tuple[str, ...]
 
     @cached_property
@@ -58,8 +58,8 @@ class RandomModel:
         """Random properties of its states."""
         return [Property(name, Scope.ALWAYS, getattr(self.model_class, name)) for name in self.predicate_names]
 
-    def __repr__(self) -> str:
-        return f"RandomModel:\n{self.source}"
+    def with_source(self, source: str) -> RandomModel:
+        return RandomModel(source, tuple(name for name in self.predicate_names if f"def {name}(" in source))
 
     def _repr_pretty_(self, printer: Any, is_cycle: bool) -> None:
         printer.text(repr(self))  # Hypothesis would print the fields of a dataclass

@@ -12,28 +12,32 @@ from collections import Counter
 from contextlib import suppress
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.invariants.goals import translate_predicate
 from conclave.engines.every_n.translation.transitions import translate_rules
 from conclave.engines.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
-from conclave.engines.every_n.validation.errors import Inconclusive, TranslationMismatch
+from conclave.engines.every_n.validation.errors import Inconclusive
 from conclave.engines.every_n.validation.formula_graph import FormulaGraph
 from conclave.engines.every_n.validation.refinement import RefinementChecker
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import InitialKind, InitialValues
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
-from tests.generation.node_programs import NodeProgram, as_state, in_python, node_program
-from tests.generation.typed_programs import typed_program
-from tests.random_cases import cases
+from tests.generation.examples import choices, map_examples
+from tests.generation.node_programs import NodeProgram, as_state, in_python, node_programs
+from tests.generation.source import Source
+from tests.generation.typed_programs import typed_programs
+from tests.random_cases import cases, middle
 from tests.readings import differences
 from tests.semantics.frontend import beside_python
-from tests.semantics.frontend.programs import program as everyday_program
+from tests.semantics.frontend.programs import programs as everyday_programs
 
 PROGRAMS = int(os.environ.get("CONCLAVE_PROGRAMS", cases(48)))
 FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))
 STATES = 6
+NODES = st.sampled_from([2, 3] * 13 + [1, 3, 3, 4, 4, 7, 9])
 
 
 def compare_back_ends(program: NodeProgram, n: int, chance: random.Random) -> int:
@@ -48,17 +52,17 @@ def compare_back_ends(program: NodeProgram, n: int, chance: random.Random) -> in
         is_full = outcome is not None and any(words in str(outcome.fault) for words in ("is outside", "is full"))
         if not is_full and not warnings_of(model):  # Python's containers have no bounds
             interpreted = "disabled" if outcome is None else outcome.state or "fault"
-            assert interpreted == in_python(plain, node), f"node {node} in {state}\n{program.source}"
+            assert interpreted == in_python(plain, node), f"node {node} in {state}"
             steps += isinstance(interpreted, tuple)
-    assert not list(differences(system, states)), program.source
+    assert not list(differences(system, states))
     return steps
 
 
-def compare_formulas(program: NodeProgram, n: int) -> str:
+def compare_formulas(program: NodeProgram, n: int, counts_messages: bool) -> str:
     """Assert that the formulas have all steps of the compiled rule, in all states; or say why that is not known."""
     rules = None
     try:
-        rules = translate_rules(program.model_class(), counts_messages=len(program.source) % 2 == 0)
+        rules = translate_rules(program.model_class(), counts_messages=counts_messages)
         instance = CompiledInstance(with_size(program.model_class(), InstanceSize(n)), rules, InstanceSize(n))
         refinement = RefinementChecker(instance, FormulaGraph(rules.vocabulary))
         with suppress(ModelMistake):
@@ -66,45 +70,49 @@ def compare_formulas(program: NodeProgram, n: int) -> str:
         refinement.check_initial_states()
         refinement.check_rule(instance.model.rules[0])
     except ModelMistake as mistake:
-        assert rules is None and "cannot be translated" in mistake.problem and mistake.position, program.source
+        assert rules is None and "cannot be translated" in mistake.problem and mistake.position, mistake
         return "refused"
     except Inconclusive:
         return "no answer"
-    except TranslationMismatch as problem:
-        pytest.fail(f"{problem}\n{program.source}")
     return "validated"
 
 
-def compare(seed: int) -> Counter[str]:
+def compare(program: NodeProgram, n: int, counts_messages: bool, seed: int) -> Counter[str]:
     """How much of a program was compared."""
-    program, chance = node_program(seed), random.Random(seed)
-    n = chance.choice((1, 2, 3, 3, 3, 4, 4, 7, 9) if seed % 4 == 3 else (2, 3))
     try:
-        steps = compare_back_ends(program, n, chance)
+        steps = compare_back_ends(program, n, random.Random(seed))
     except ModelMistake as mistake:
-        assert mistake.position is not None, program.source
+        assert mistake.position is not None
         return Counter({"not in the language": 1})
-    return Counter({"steps": steps, compare_formulas(program, n): 1})
+    return Counter({"steps": steps, compare_formulas(program, n, counts_messages): 1})
 
 
+@pytest.mark.soundness
 def test_all_readings_agree() -> None:
-    total = sum(map(compare, range(FIRST, FIRST + PROGRAMS)), Counter[str]())
+    seeds = range(FIRST, FIRST + PROGRAMS)
+    total = sum(map_examples(compare, node_programs(), NODES, st.booleans(), choices(), seeds=seeds), Counter[str]())
     assert total["steps"] > 2 * PROGRAMS, total
     assert total["validated"] > PROGRAMS // 2, total
 
 
+@pytest.mark.soundness
 def test_formulas_agree_on_every_type() -> None:
-    results = Counter(compare_formulas(typed_program(seed), 2) for seed in range(FIRST, FIRST + PROGRAMS // 2))
+    seeds = range(FIRST, FIRST + PROGRAMS // 2)
+    results = Counter(map_examples(compare_formulas, typed_programs(), st.just(2), st.booleans(), seeds=seeds))
     assert results["validated"] >= 0.8 * results.total(), results
 
 
-@pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 4))
-@pytest.mark.sample(1)
-def test_back_ends_agree_on_the_python_that_formulas_lack(seed: int) -> None:
-    """tests/semantics/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
-    scope, chance = beside_python.load(source := everyday_program(seed)), random.Random(seed)
+def compare_everyday_python(body: Source, seed: int) -> None:
+    scope = beside_python.load(body.source)
+    chance = random.Random(seed)
     states = [beside_python._as_state(beside_python._any_state(scope, chance)) for _ in range(STATES)]
     with suppress(ModelMistake):  # a few depend on the order of a set
-        assert not list(differences(compile_model(scope["M"](), []), states)), source
+        assert not list(differences(compile_model(scope["M"](), []), states))
     with pytest.raises(ModelMistake, match="cannot be translated for every n"):
         translate_rules(scope["M"]())
+
+
+@pytest.mark.parametrize("seeds", [range(FIRST, FIRST + 1), middle(range(FIRST + 1, FIRST + PROGRAMS // 4))], ids=str)
+def test_back_ends_agree_on_the_python_that_formulas_lack(seeds: range) -> None:
+    """tests/semantics/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
+    map_examples(compare_everyday_python, everyday_programs(), choices(), seeds=seeds)

@@ -15,7 +15,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import strategies as st
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.engines.search import exploration as module
@@ -31,15 +31,19 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.transitions.system import TransitionSystem
 from tests.breadth_first import Found, TooMany, search
 from tests.engines.search.cluster.local_workers import InParts
+from tests.generation.examples import map_examples
 from tests.horizon import UpToHorizon
 from tests.random_cases import cases
-from tests.random_models import RandomModel, model_of, random_models
+from tests.random_models import RandomModel, random_models
 from tests.semantics.compiler.comparing import system_differs
 from tests.semantics.native.comparing import native_differs
 
-SEEDS = int(os.environ.get("CONCLAVE_RANDOM_MODELS", cases(100)))
+MODELS = int(os.environ.get("CONCLAVE_RANDOM_MODELS", cases(100)))
 FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))
 CHUNK = 25
+
+FIRST_SCOPES = st.integers(0, 2)
+"""The scope of the first predicate of a model. The others take the next ones in turn."""
 
 MOST = 1500
 """Whole searches are compared where there are no more states than this."""
@@ -109,9 +113,9 @@ def search_differs(exploration: Exploration, expected: Found) -> str:
     return ", ".join(f"{name}: {own}, not {wanted}" for name, (own, wanted) in pairs.items() if own != wanted)
 
 
-def compare(random: RandomModel, seed: int) -> Counter[str]:
+def compare(random: RandomModel, first_scope: int) -> Counter[str]:
     """Go through a model in every way; how much was compared."""
-    scopes = [list(Scope)[(seed + k) % 3] for k in range(len(random.predicates))]
+    scopes = [list(Scope)[(first_scope + k) % 3] for k in range(len(random.predicates))]
     properties = [replace(one, scope=scope) for one, scope in zip(random.predicates, scopes, strict=True)]
     try:
         system = compile_model(random.model(), properties)
@@ -120,10 +124,10 @@ def compare(random: RandomModel, seed: int) -> Counter[str]:
         return Counter(refused=1)
     interpreter = Remembering(random)
     problem, figures = system_differs(system, interpreter, properties)
-    assert not problem, f"model {seed}, compiled: {problem}\n{random.source}"
+    assert not problem, f"compiled: {problem}"
     try:
         problem = native_differs(system, interpreter, properties)
-        assert not problem, f"model {seed}, native: {problem}\n{random.source}"
+        assert not problem, f"native: {problem}"
         expected = search(interpreter, properties, MOST)
         for way in WAYS:
             with TemporaryDirectory() as directory:
@@ -131,26 +135,24 @@ def compare(random: RandomModel, seed: int) -> Counter[str]:
                 problem = search_differs(exploration, expected)
                 if exploration.persistent is not None:
                     exploration.persistent.close(is_done=True)
-            assert not problem, f"model {seed}, {way}: {problem}\n{random.source}"
+            assert not problem, f"{way}: {problem}"
     except (TooMany, UsageError):  # too many states, or initial states
         return Counter(figures)
     return Counter(figures, searches=1)
 
 
-@pytest.mark.parametrize("first", range(FIRST, FIRST + SEEDS, CHUNK))
+@pytest.mark.soundness
+def test_a_few_models() -> None:
+    map_examples(compare, random_models(), FIRST_SCOPES, seeds=range(1000, 1000 + cases(8)))
+
+
+@pytest.mark.parametrize("first", range(FIRST, FIRST + MODELS, CHUNK))
 @pytest.mark.middle
-def test_by_number(first: int) -> None:
-    total: Counter[str] = Counter()
-    for seed in range(first, min(first + CHUNK, FIRST + SEEDS)):
-        total += compare(model_of(seed), seed)
+def test_many_models(first: int) -> None:
+    seeds = range(first, min(first + CHUNK, FIRST + MODELS))
+    total = sum(map_examples(compare, random_models(), FIRST_SCOPES, seeds=seeds), Counter[str]())
     assert total["steps"] > 10 * CHUNK, "the models do something"
     assert total["faults"] > 0
     assert total["predicate faults"] > 0
     assert total["refused"] <= CHUNK // 10, "nearly all are within the language"
     assert total["searches"] > CHUNK // 3, "many searches are compared to their end"
-
-
-@settings(max_examples=cases(8), suppress_health_check=list(HealthCheck))
-@given(random_models())
-def test_by_hypothesis(random: RandomModel) -> None:
-    compare(random, 0)

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import math
 from itertools import count, groupby
-from random import Random
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Scheduler, Task
+from tests.generation.drawing import seeded
 
 pytestmark = pytest.mark.quick
 TICK = FIRST_TURN_SECONDS / 4
@@ -29,11 +31,12 @@ def test_a_task_that_expects_to_end_soon_has_its_cores_until_it_is_late():
     assert ticks == ["b"] * int(4 * TRUST) + ["ab"]
 
 
-@pytest.mark.parametrize("seed", range(10))
-def test_no_task_starves_whatever_the_others_promise(seed):
-    random = Random(seed)
-    tasks = [
-        Task(name, random.choice([0.25, 1]), random.choice([1, 2]), random.choice([0, 5, math.inf])) for name in "abcde"
-    ]
+TASKS = st.tuples(st.sampled_from([0.25, 1]), st.sampled_from([1, 2]), st.sampled_from([0, 5, math.inf]))
+
+
+@seeded(10)
+@given(st.tuples(*[TASKS] * 5))
+def test_no_task_starves_whatever_the_others_promise(drawn):
+    tasks = [Task(name, *numbers) for name, numbers in zip("abcde", drawn, strict=True)]
     play(tasks, 2, 4000)
     assert min(task.seconds for task in tasks) >= max(task.seconds for task in tasks) / (16 * TRUST)

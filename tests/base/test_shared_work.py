@@ -2,13 +2,13 @@
 
 import os
 import time
-from random import Random
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave.base import shared_work
 from conclave.base.shared_work import shared_map, sharing_work
-from tests.random_cases import cases
+from tests.generation.examples import batches, map_examples
 
 
 @pytest.fixture(autouse=True)
@@ -16,12 +16,11 @@ def share_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared_work, "ALONE_SECONDS", 0)
 
 
-@pytest.mark.sample(2)
-@pytest.mark.parametrize("seed", range(cases(24)))
-def test_results_and_the_first_exception_come_in_order(seed: int) -> None:
-    random = Random(seed)
+TASKS = st.sampled_from(["returns"] * 20 + ["raises", "kills a helper", "cannot be sent"])
+
+
+def compare_with_map(tasks: tuple[str, ...], processes: int) -> None:
     parent = os.getpid()
-    tasks = random.choices(["returns", "raises", "kills a helper", "cannot be sent"], [20, 1, 1, 1], k=20)
 
     def perform(index: int) -> object:
         time.sleep(0.002)
@@ -40,8 +39,13 @@ def test_results_and_the_first_exception_come_in_order(seed: int) -> None:
             found.append(error.args)
         return found
 
-    with sharing_work(random.randint(2, 4)):
+    with sharing_work(processes):
         assert outcomes(shared_map) == outcomes(map)
+
+
+@batches(2, middle=6, full=24)
+def test_results_and_the_first_exception_come_in_order(seeds: range) -> None:
+    map_examples(compare_with_map, st.tuples(*[TASKS] * 20), st.integers(2, 4), seeds=seeds)
 
 
 def test_a_helper_works_and_is_ended(tmp_path) -> None:

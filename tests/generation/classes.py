@@ -5,8 +5,14 @@
 
 from __future__ import annotations
 
-import random
 import textwrap
+from dataclasses import dataclass
+from random import Random
+
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
+from tests.generation.source import Source
 
 IMPORTS = """\
 from collections import ChainMap, OrderedDict, UserDict, UserList, deque
@@ -127,9 +133,17 @@ METHODS = [
 """A member of a class, and expressions whose values may depend on it."""
 
 
-def program(seed: int) -> tuple[str, str]:
-    """Definitions for the top of the file, and a body that stores what an expression gives."""
-    chance = random.Random(seed)
+@dataclass(frozen=True, repr=False)
+class ClassProgram(Source):
+    """A body that stores what an expression gives, and definitions for the top of the file."""
+
+    definitions: str
+
+    def __repr__(self) -> str:
+        return f"{super().__repr__()}\nwith the definitions:\n{self.definitions}"
+
+
+def program(chance: Random) -> ClassProgram:
     while True:
         head, constants, instances = chance.choice(CLASSES * 2 + LIBRARY)
         method, uses = chance.choice(METHODS if head else METHODS[-3:])
@@ -138,7 +152,11 @@ def program(seed: int) -> tuple[str, str]:
         statement = use if "result" in use else f"result = {use}"
         body = f"{instances}\nresult = 0\n{statement}\nself.out = 0 if result is None else int(result)"
         if _runs(definitions, body) or (_runs(definitions, instances) and chance.random() < 0.1):
-            return definitions, body
+            return ClassProgram(body, definitions)
+
+
+def programs() -> st.SearchStrategy[ClassProgram]:
+    return strategy_of(program)
 
 
 def _runs(definitions: str, body: str) -> bool:

@@ -21,7 +21,7 @@ from hypothesis import strategies as st
 from tests import random_cases
 from tests.generation.drawing import seeded
 from tests.generation.pruning import pruned
-from tests.random_models import RandomModel
+from tests.generation.source import Source
 
 T = TypeVar("T")
 
@@ -47,8 +47,8 @@ def map_examples(compare: Callable[..., T], *strategies: st.SearchStrategy[Any],
     """The results of ``compare`` on the example of each seed. Seed 0 adds the plainest example, uncounted."""
     calls = count()
     results: list[T] = []
-    failures: dict[Any, Exception] = {}
-    passed: set[Any] = set()
+    failures: dict[str, Exception] = {}
+    passed: set[str] = set()
     failed_case: tuple[Any, ...] = ()
 
     @seeded(seeds)
@@ -57,22 +57,23 @@ def map_examples(compare: Callable[..., T], *strategies: st.SearchStrategy[Any],
         nonlocal failed_case
         if next(calls) == 0 and 0 not in seeds:
             return
-        if not isinstance(case[0], RandomModel):
+        if not isinstance(case[0], Source):
             results.append(compare(*case))
             return
 
         # Most attempts at shrinking change a decision that does not show in the source.
-        if failures and case in passed:
+        shown = repr(case)
+        if failures and shown in passed:
             return
-        if case not in failures:
+        if shown not in failures:
             try:
                 results.append(compare(*case))
-                passed.add(case)
+                passed.add(shown)
                 return
             except Exception as failure:
-                failures[case] = failure
+                failures[shown] = failure
         failed_case = case
-        raise failures[case]
+        raise failures[shown]
 
     try:
         run()

@@ -5,7 +5,12 @@ The iterators read what the consumer changes, have side effects, or raise an exc
 
 from __future__ import annotations
 
-import random
+from random import Random
+
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
+from tests.generation.source import Source
 
 START = """\
 k, xs, ys, us, d, calls = 0, [self.x], [1, 2, self.a[1]], {self.a[0], 1}, {1: self.x, 2: 0}, []
@@ -65,10 +70,8 @@ CONSUMERS = [
 """Each with the collection that it changes. ``@`` stands for that collection, and ``%`` for an iterator."""
 
 
-def program(seed: int) -> str:
-    """A body with one consumer; consecutive seeds go through all consumers."""
-    chance = random.Random(seed)
-    target, consumer = CONSUMERS[seed % len(CONSUMERS)]
+def program(chance: Random, target: str, consumer: str) -> Source:
+    """A body with one of the ``CONSUMERS``."""
     size = f"sum({target})" if "values" in target else f"len({target})"
 
     def iterator(depth: int, may_assign: bool) -> str:
@@ -81,4 +84,8 @@ def program(seed: int) -> str:
 
     first, *rest = consumer.replace("@", target).split("%")
     may_assign = ") for " not in consumer  # Python forbids := in the iterable of a comprehension
-    return "\n".join([START, first + "".join(iterator(1, may_assign) + part for part in rest), END])
+    return Source("\n".join([START, first + "".join(iterator(1, may_assign) + part for part in rest), END]))
+
+
+def programs(target: str, consumer: str) -> st.SearchStrategy[Source]:
+    return strategy_of(program, target, consumer)

@@ -6,17 +6,21 @@ Constants up to 8 stand beside n and beside nodes, so that some code runs in lar
 
 from __future__ import annotations
 
-import random
 import re
 import textwrap
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import count
+from random import Random
 from types import SimpleNamespace
 from typing import Any
 
+from hypothesis import strategies as st
+
 from conclave.base.errors import Disabled
 from conclave.language.model import Model, State
+from tests.generation.drawing import strategy_of
+from tests.generation.source import Source
 from tests.random_models import RandomModel
 
 HEADER = """\
@@ -159,17 +163,24 @@ FORMS = {
 }  # fmt: skip
 
 
-@dataclass(frozen=True)
-class NodeProgram:
-    """A model ``M`` with one rule ``step`` and one predicate ``claim``."""
+@dataclass(frozen=True, repr=False)
+class NodeProgram(Source):
+    """A model ``M`` with one rule ``step``, whose body is the source, and one predicate ``claim``."""
 
-    source: str
+    claim: str
+    header: str
+
+    def __repr__(self) -> str:
+        return f"{super().__repr__()}\nclaim: {self.claim}"
 
     @cached_property
     def model_class(self) -> type[Model]:
-        return RandomModel(self.source, ()).model_class
+        """The rule ends by putting its local names into the state."""
+        body = "\n".join(["k, b = 0, False", self.source, "self.out = 2 * k + int(b)"])
+        module = self.header.replace("{body}", textwrap.indent(body, " " * 8)).replace("{claim}", self.claim)
+        return RandomModel(module, ()).model_class
 
-    def any_state(self, n: int, chance: random.Random) -> Any:
+    def any_state(self, n: int, chance: Random) -> Any:
         """An object that holds Python's own values."""
         scope = self.model_class.bump.__globals__
 
@@ -230,12 +241,11 @@ def in_python(plain: Any, node: int) -> State | str:
     return as_state(plain)
 
 
-def node_program(seed: int, header: str = HEADER, leaves: Any = LEAVES, forms: Any = FORMS) -> NodeProgram:
-    """The program with this number. Its rule ends by putting its local names into the state."""
-    chance, numbers = random.Random(seed), count()
+def node_program(chance: Random, header: str = HEADER, leaves: Any = LEAVES, forms: Any = FORMS) -> NodeProgram:
+    numbers = count()
 
     def written(kind: str, depth: int) -> str:
-        is_leaf = kind not in forms or (kind in leaves and (depth <= 0 or chance.random() < 0.35))
+        is_leaf = kind not in forms or (kind in leaves and (depth <= 0 or chance.random() >= 0.65))
         form = chance.choice(leaves[kind] if is_leaf else forms[kind]).replace("$", f"v{next(numbers)}")
         return re.sub(r"<(\w+)>", lambda found: part(found[1], depth - 1), form)
 
@@ -243,9 +253,11 @@ def node_program(seed: int, header: str = HEADER, leaves: Any = LEAVES, forms: A
         return textwrap.indent(block(chance.randint(1, 2), depth), "    ") if kind == "block" else written(kind, depth)
 
     def block(length: int, depth: int) -> str:
-        kinds = ["nested" if depth > 0 and chance.random() < 0.4 else "block" for _ in range(length)]
+        kinds = ("nested" if depth > 0 and chance.random() < 0.4 else "block" for _ in range(length))
         return "\n".join(written(kind, max(depth, 1) + (kind == "block")) for kind in kinds)
 
-    body = "\n".join(["k, b = 0, False", block(chance.randint(1, 3), 2), "self.out = 2 * k + int(b)"])
-    source = header.replace("{body}", textwrap.indent(body, " " * 8)).replace("{claim}", written("bool", 2))
-    return NodeProgram(source)
+    return NodeProgram(block(chance.randint(1, 3), 2), written("bool", 2), header)
+
+
+def node_programs() -> st.SearchStrategy[NodeProgram]:
+    return strategy_of(node_program)

@@ -7,9 +7,11 @@ import signal
 import traceback
 from collections.abc import Callable, Iterator
 from time import process_time
-from typing import NoReturn
+from typing import NoReturn, TypeVar
 
-from tests.random_models import RandomModel
+from tests.generation.source import Source
+
+S = TypeVar("S", bound=Source)
 
 SECONDS_PER_ATTEMPT = 5
 """Without one of its guards, a model may have too many states."""
@@ -21,7 +23,7 @@ class _TooSlow(BaseException):
     """No ``Exception``, so that no engine turns it into a verdict."""
 
 
-def pruned(made: RandomModel, check: Callable[[RandomModel], object]) -> RandomModel:
+def pruned(made: S, check: Callable[[S], object]) -> S:
     """A part of the model for which ``check`` raises the same kind of exception in the same line."""
     expected = _failure(made, check)
     if expected is None:
@@ -37,7 +39,7 @@ def pruned(made: RandomModel, check: Callable[[RandomModel], object]) -> RandomM
                 if process_time() > end:
                     return made
                 block[k : k + 1] = replacement
-                smaller = _model_of(tree, made.predicate_names)
+                smaller = made.with_source(_source_of(tree))
                 if _failure(smaller, check) == expected:
                     made = smaller
                     break
@@ -62,7 +64,7 @@ def _replacements(statement: ast.stmt) -> Iterator[list[ast.stmt]]:
         yield statement.body
 
 
-def _model_of(tree: ast.Module, predicate_names: tuple[str, ...]) -> RandomModel:
+def _source_of(tree: ast.Module) -> str:
     emptied = [node for node in ast.walk(tree) if getattr(node, "body", None) == []]
     for node in emptied:
         node.body.append(ast.Pass())
@@ -70,11 +72,10 @@ def _model_of(tree: ast.Module, predicate_names: tuple[str, ...]) -> RandomModel
     for node in emptied:
         node.body.clear()
 
-    source = "\n".join(lines) + "\n"
-    return RandomModel(source, tuple(name for name in predicate_names if f"def {name}(" in source))
+    return "\n".join(lines) + "\n"
 
 
-def _failure(made: RandomModel, check: Callable[[RandomModel], object]) -> tuple[type, str, int | None] | None:
+def _failure(made: S, check: Callable[[S], object]) -> tuple[type, str, int | None] | None:
     """The kind and the place of the exception that ``check`` raises, if it does so in time."""
 
     def give_up(*_: object) -> NoReturn:

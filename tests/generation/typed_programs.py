@@ -5,6 +5,9 @@ The forms are read as in ``node_programs.py``.
 
 from __future__ import annotations
 
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
 from tests.generation.node_programs import NodeProgram, node_program
 
 HEADER = """\
@@ -129,5 +132,5 @@ FORMS = {
 }  # fmt: skip
 
 
-def typed_program(seed: int) -> NodeProgram:
-    return node_program(seed, HEADER, LEAVES, FORMS)
+def typed_programs() -> st.SearchStrategy[NodeProgram]:
+    return strategy_of(node_program, HEADER, LEAVES, FORMS)

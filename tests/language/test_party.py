@@ -36,11 +36,12 @@ from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import node_name
 from tests import breadth_first
+from tests.generation.examples import map_examples
 from tests.generation.parties import with_party
 from tests.random_cases import cases
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 from tests.semantics.compiler.comparing import difference
-from tests.test_random_models import compare
+from tests.test_random_models import FIRST_SCOPES, compare
 
 
 class Kind(Enum):
@@ -174,11 +175,12 @@ def test_compiled_steps_match_the_interpreter(model: Model) -> None:
 @pytest.mark.middle
 def test_random_models_with_a_party() -> None:
     """Every way to go through them finds the same: see ``tests/test_random_models.py``."""
-    total: Counter[str] = Counter()
-    for seed in range(cases(40)):
-        random = with_party(model_of(seed))
-        if random is not None:
-            total += compare(random, seed)
+
+    def compare_if_any(random: RandomModel | None, first_scope: int) -> Counter[str]:
+        return Counter() if random is None else compare(random, first_scope)
+
+    models = random_models().map(with_party)
+    total = sum(map_examples(compare_if_any, models, FIRST_SCOPES, seeds=range(cases(40))), Counter[str]())
     assert total["searches"] > 2
     assert total["faults"] > 0
 

@@ -7,6 +7,8 @@ from functools import reduce
 from random import Random
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.ltl.shapes import FormulaShape, conjunction, shape_of
@@ -15,6 +17,7 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
 from tests.engines.liveness.generate import ATOMS, STEPS, common_formula, random_formula
 from tests.engines.liveness.oracle import Case, satisfies
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 
 P, Q, R = map(f.Atom, ATOMS)
@@ -49,18 +52,28 @@ def of_shape(shape: FormulaShape) -> f.Formula:
     return meaning(first, shape.trigger, shape.hold, map(f.always_eventually, shape.recur))
 
 
+def random_claim(rng: Random):
+    if rng.random() < 1 / 3:
+        return common_formula(rng) | common_formula(rng)
+    return random_formula(rng, rng.randint(1, 4))
+
+
 def test_patterns_cover_all_violations_and_shapes_are_exactly_these() -> None:
     seen = Counter()
-    for seed in range(cases(800)):
-        rng = Random(seed)
-        claim = random_formula(rng, rng.randint(1, 4)) if seed % 3 else common_formula(rng) | common_formula(rng)
+
+    @seeded(cases(800))
+    @given(st.integers(0, 2**16), strategy_of(random_claim))
+    def agree(seed_of_runs: int, claim) -> None:
+        rng = Random(seed_of_runs)
         patterns, shape = patterns_of(to_nnf(claim, positive=False)), shape_of(claim)
         for _ in range(8):
             is_true = random_run(rng)
             is_violated, matches = not is_true(claim), any(is_true(of_pattern(pattern)) for pattern in patterns)
-            assert matches or not is_violated, (seed, str(claim))
-            assert shape is None or is_true(of_shape(shape)) == is_violated, (seed, str(claim))
+            assert matches or not is_violated, str(claim)
+            assert shape is None or is_true(of_shape(shape)) == is_violated, str(claim)
             seen[shape is None, matches, is_violated] += 1
+
+    agree()
     assert len(seen) == 5 and min(seen.values()) > 100, seen
 
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from enum import Enum
 from itertools import islice
 from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave.language.data.types import (
     BagType,
@@ -22,6 +24,7 @@ from conclave.language.data.types import (
     Type,
 )
 from tests.generation.chooser import Chooser
+from tests.generation.drawing import seeded, strategy_of
 from tests.generation.shapes import Shapes, packable, variable
 
 pytestmark = pytest.mark.quick
@@ -63,17 +66,12 @@ def test_sizes_by_hand(of: Type, size: int) -> None:
     assert all(of.contains(value) and value in of for value in values)
 
 
-def random_types() -> list[Type]:
-    found: list[Type] = []
-    for seed in range(60):
-        choose = Chooser(Random(seed))
-        shapes = Shapes(choose.number(1, 3))
-        found += [variable(choose, shapes), packable(choose, shapes)]
-    return found
+def random_type(random: Random, kind: Callable[[Chooser, Shapes], Type]) -> Type:
+    choose = Chooser(random)
+    return kind(choose, Shapes(choose.number(1, 3)))
 
 
-@pytest.mark.parametrize("of", [*(of for of, _ in SIZES), *random_types()], ids=str)
-def test_leaves_stand_for_values(of: Type) -> None:
+def assert_leaves_stand_for_values(of: Type) -> None:
     values = list(islice(of.values(), 200))
     assert len(values) == min(200, of.size)
     assert len(set(values)) == len(values)
@@ -93,8 +91,7 @@ def test_leaves_stand_for_values(of: Type) -> None:
     assert len(seen) == len(values)
 
 
-@pytest.mark.parametrize("of", [*(of for of, _ in SIZES), *random_types()], ids=str)
-def test_packed_forms_stand_for_values(of: Type) -> None:
+def assert_packed_forms_stand_for_values(of: Type) -> None:
     try:
         bits = of.bits
     except ValueError as problem:
@@ -105,6 +102,20 @@ def test_packed_forms_stand_for_values(of: Type) -> None:
     assert len(set(packed)) == len(values)
     assert all(0 <= number < 1 << bits for number in packed)
     assert [of.unpack(number) for number in packed] == values
+
+
+@pytest.mark.parametrize("of", [of for of, _ in SIZES], ids=str)
+def test_both_forms_stand_for_values(of: Type) -> None:
+    assert_leaves_stand_for_values(of)
+    assert_packed_forms_stand_for_values(of)
+
+
+@seeded(60)
+@given(strategy_of(random_type, variable), strategy_of(random_type, packable))
+def test_both_forms_stand_for_values_of_random_types(of_variable: Type, of_message: Type) -> None:
+    for of in (of_variable, of_message):
+        assert_leaves_stand_for_values(of)
+        assert_packed_forms_stand_for_values(of)
 
 
 @pytest.mark.parametrize("of", [BoolType(), SMALL, COLOR, OptionalType(SMALL), OptionalType(COLOR)], ids=str)

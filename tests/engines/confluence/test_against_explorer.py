@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import replace
+from random import Random
 
 import pytest
 
@@ -100,7 +101,7 @@ def test_eager_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest
 
 def compare_actors(seed: int) -> bool:
     """Compare the engines on a generated actor, and return whether there was a reduction."""
-    text, faults = generated(seed), [{}, {"crashes": 1}, {"losses": 1}][seed % 3]
+    text, faults = generated(Random(seed)), [{}, {"crashes": 1}, {"losses": 1}][seed % 3]
     asked = {"properties": ("no model error", "uniqueness", "small"), "n": 3 if seed % 4 == 0 else 2, **faults}
     truth, reduced = (check(class_of(text, Actor, invariant), engine=name, **asked) for name in ("explorer", "por"))
     assert [v.outcome for v in reduced.verdicts] == [v.outcome for v in truth.verdicts], text

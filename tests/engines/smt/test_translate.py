@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from random import Random
 from typing import Any
 
 import z3
@@ -34,7 +35,7 @@ def plain(value: Any) -> Any:
 @settings(max_examples=cases(150))
 @given(st.integers(0, 2**32))
 def test_values_are_those_of_direct_evaluation(seed: int) -> None:
-    case = random_case(seed)
+    case = random_case(Random(seed))
     cells = case.system.cells
     known = {number: literal(cells[number], value) for number, value in enumerate(case.state)}
     translator = Translator(known)

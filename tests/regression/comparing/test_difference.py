@@ -13,6 +13,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
 from conclave.semantics.requests.request import Request
 from tests.breadth_first import TooMany
+from tests.generation.examples import map_examples
 from tests.models import mutants_bully as bully
 from tests.models import mutants_chang_roberts as chang_roberts
 from tests.models import mutants_garcia_molina as garcia_molina
@@ -21,7 +22,7 @@ from tests.models import mutants_lamport as lamport
 from tests.models import mutants_randomized as randomized
 from tests.models import mutants_ring as ring
 from tests.random_cases import some
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 from tests.regression.comparing.naive import Version, steps_until_apart
 from tests.regression.comparing.refactored import Refactored
 
@@ -68,21 +69,22 @@ def test_seeded_mistakes(mutant: type[Election], given: dict[str, Any]) -> None:
 
 @pytest.mark.middle
 def test_random_models_without_a_rule() -> None:
-    answers = []
-    for seed in range(50):
-        whole = model_of(seed).model_class
+    def answer_for(random: RandomModel) -> tuple[Any, Any] | None:
+        whole = random.model_class
         names = whole.rule_names
         if len(names) < 2:
-            continue
+            return None
         old, new = (type("M", (whole,), {name: None}) for name in (names[0], names[-1]))
         seen = [name for name in whole.declared_variables if name not in whole().networks][:1]
         try:
             versions = [Version(kind(), 150, seen) for kind in (old, new)]
         except (TooMany, ModelFault):
-            continue
+            return None
         expected = steps_until_apart(*versions), steps_until_apart(*reversed(versions))
-        assert lengths(compared(old(), new(), *seen)) == expected, seed
-        answers.append(expected)
+        assert lengths(compared(old(), new(), *seen)) == expected
+        return expected
+
+    answers = [*filter(None, map_examples(answer_for, random_models(), seeds=range(50)))]
     assert len(answers) > 8
     assert len(set(answers)) > 2
 

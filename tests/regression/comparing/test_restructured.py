@@ -1,15 +1,16 @@
 """Random models with a split rule or a further variable: a proof that they are the same, against the explorer."""
 
 from collections import Counter
-from pathlib import Path
 from random import Random
 
 import pytest
+from hypothesis import given, note
 
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.regression.comparing.difference import behavior_difference
 from conclave.semantics.requests.request import Request
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 from tests.regression.comparing.test_by_rules import comparison
 
@@ -85,14 +86,21 @@ def with_faults(random: Random) -> list[str]:
     return [text + whole, text + "".join(parts)]
 
 
+def in_any_order(random: Random, versions) -> list[str]:
+    return random.sample(versions(random), 2)
+
+
 @pytest.mark.parametrize(("versions", "count"), [(with_split_rule, 60), (with_further_variable, 60), (with_faults, 32)])
-def test_a_proof_is_never_wrong(versions, count: int, tmp_path: Path) -> None:
+def test_a_proof_is_never_wrong(versions, count: int, tmp_path_factory: pytest.TempPathFactory) -> None:
     answers: Counter[bool] = Counter()
-    for seed in range(cases(count)):
-        random = Random(seed)
+
+    @seeded(cases(count))
+    @given(strategy_of(in_any_order, versions))
+    def agree(texts: list[str]) -> None:
         models = []
-        for k, text in enumerate(random.sample(versions(random), 2)):
-            file = tmp_path / f"wheel_{seed}_{k}.py"
+        for text in texts:
+            note(text)
+            file = tmp_path_factory.mktemp("version") / "wheel.py"
             file.write_text(text)
             models.append(find_model(str(file))())
 
@@ -103,6 +111,8 @@ def test_a_proof_is_never_wrong(versions, count: int, tmp_path: Path) -> None:
         if rules.proof:
             requests = [Request(model, threads=1) for model in models]
             old, new = ([v.outcome for v in run_engine(request, "explorer").verdicts] for request in requests)
-            assert old == new, seed
-            assert behavior_difference(*requests, ("properties", "x", "y")).is_none, seed
+            assert old == new
+            assert behavior_difference(*requests, ("properties", "x", "y")).is_none
+
+    agree()
     assert min(answers[True], answers[False]) >= cases(count // 5)

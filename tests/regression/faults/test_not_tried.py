@@ -23,7 +23,7 @@ from conclave.regression.faults.faults import faults_of, switched_off
 from conclave.regression.faults.job import _provisional
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome
-from tests.random_cases import cases, some
+from tests.random_cases import cases, middle, some
 
 BUDGETS = {"pauses": "pauses_left", "hangs": "hangs_left", "drift": "drift_left"}
 BOOKKEEPING = {"paused", "hung", *BUDGETS.values()}
@@ -173,7 +173,7 @@ def test_reordering_has_a_row_beside_an_own_fault_that_is_off(name: str) -> None
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("seed", range(cases(24)))
+@pytest.mark.parametrize("seed", [0, 1, *map(middle, range(2, cases(24)))])
 def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) -> None:
     fault, sign = list(SIGNS.items())[seed % len(SIGNS)]
     helpers = f"fault_helpers_{seed}"

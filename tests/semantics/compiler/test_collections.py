@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-import random
+from random import Random
 
 import pytest
 
 from conclave.base.errors import ModelMistake
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import choices, map_examples
+from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare
 
@@ -52,13 +55,17 @@ USES = [
 ]
 
 
+def deque_body(random: Random) -> Source:
+    middle = "\n".join(random.choice(DEQUE_STEPS) for _ in range(3))
+    return Source(f"d, k = deque(self.log), 0\n{middle}\nself.out = k + sum(j * v for j, v in enumerate(d, 2))")
+
+
 def test_random_operations_on_a_deque() -> None:
-    steps = 0
-    for seed in range(total := cases(30)):
-        middle = "\n".join(random.Random(seed).sample(DEQUE_STEPS, 3))
-        body = f"d, k = deque(self.log), 0\n{middle}\nself.out = k + sum(j * v for j, v in enumerate(d, 2))"
-        steps += compare(body, states=6, seed=seed, definitions=DEFINITIONS).steps
-    assert steps > 2 * total
+    def steps_of(body: Source, seed: int) -> int:
+        return compare(body.source, states=6, seed=seed, definitions=DEFINITIONS).steps
+
+    steps = map_examples(steps_of, strategy_of(deque_body), choices(), seeds=range(cases(30)))
+    assert sum(steps) > 2 * len(steps)
 
 
 @pytest.mark.parametrize("rows", ROWS)

@@ -2,26 +2,36 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
 from conclave.base.errors import ModelMistake
-from tests.generation.iterators import CONSUMERS, END, START, program
+from tests.generation.examples import choices, map_examples
+from tests.generation.iterators import CONSUMERS, END, START, programs
+from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare
 
 
+def compare_program(body: Source, seed: int) -> Counter[str]:
+    try:
+        comparison = compare(body.source, states=8, seed=seed)
+    except ModelMistake as mistake:
+        assert "zip(" in mistake.problem, mistake
+        return Counter()
+    return Counter(accepted=int(not comparison.warnings), steps=comparison.steps)
+
+
 @pytest.mark.middle
 def test_random_consumers_of_random_iterators_do_what_they_do_in_python() -> None:
-    accepted = steps = 0
-    for seed in range(total := cases(8 * len(CONSUMERS))):
-        try:
-            comparison = compare(program(seed), states=8, seed=seed)
-        except ModelMistake as mistake:
-            assert "zip(" in mistake.problem, f"{mistake}\n{program(seed)}"
-            continue
-        accepted += not comparison.warnings
-        steps += comparison.steps
-    assert accepted > 0.9 * total and steps > 4 * total
+    seeds = range(cases(8) * len(CONSUMERS))
+    results = []
+    for k, consumer in enumerate(CONSUMERS):
+        results += map_examples(compare_program, programs(*consumer), choices(), seeds=seeds[k :: len(CONSUMERS)])
+
+    total = sum(results, Counter[str]())
+    assert total["accepted"] > 0.9 * len(seeds) and total["steps"] > 4 * len(seeds), total
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import linecache
 import random
+from collections import Counter
 from typing import Any
 
 import pytest
@@ -16,6 +17,9 @@ from conclave.semantics.compiler import compile as compiler
 from conclave.semantics.compiler import pruning
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
+from tests.generation.source import Source
 from tests.horizon import UpToHorizon
 from tests.random_cases import cases
 from tests.semantics.compiler.comparing import system_differs
@@ -48,14 +52,18 @@ ACTIONS = [
 
 
 def load(rules: str) -> Any:
-    source, scope = HEADER + rules, {"__name__": __name__}
+    return load_module(HEADER + rules)
+
+
+def load_module(source: str) -> Any:
+    scope = {"__name__": __name__}
     file = f"<for search {hash(source)}>"
     linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
     exec(compile(source, file, "exec", dont_inherit=True), scope)
     return scope["M"]()
 
 
-def random_rules(rng: random.Random) -> str:
+def random_rules(rng: random.Random) -> Source:
     rules = ""
     for k in range(3):
         lines = [f"when({guard})" for guard in rng.sample(GUARDS, 2)] + rng.sample(ACTIONS, 2)
@@ -63,20 +71,23 @@ def random_rules(rng: random.Random) -> str:
             rng.shuffle(lines)
         rules += f"    @rule(i=Node, keep=Map(Node, Range(2)))\n    def r{k}(self, i, keep):\n"
         rules += "".join(f"        {line}\n" for line in lines)
-    return rules
+    return Source(HEADER + rules)
 
 
+@pytest.mark.soundness
 def test_random_models_take_the_steps_of_the_interpreter(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pruning, "MIN_INSTANCES", 1)
     monkeypatch.setattr(pruning, "MIN_GROUP", 2)
-    steps = skipped = 0
-    for seed in range(total := cases(10)):
-        rules = random_rules(random.Random(seed))
-        system = compile_model(load(rules), [], for_search=True)
+
+    def compare(made: Source) -> Counter[str]:
+        system = compile_model(load_module(made.source), [], for_search=True)
         problem, statistics = system_differs(system, UpToHorizon.of(system), [], most=8)
-        assert not problem, f"{problem}\n{rules}"
-        steps, skipped = steps + statistics["steps"], skipped + 3 * 24 - len(system.executions)
-    assert steps > 10 * total and skipped > 10 * total
+        assert not problem
+        return Counter(steps=statistics["steps"], skipped=3 * 24 - len(system.executions))
+
+    seeds = range(cases(10))
+    total = sum(map_examples(compare, strategy_of(random_rules), seeds=seeds), Counter[str]())
+    assert total["steps"] > 10 * len(seeds) and total["skipped"] > 10 * len(seeds), total
 
 
 CHOICE = """

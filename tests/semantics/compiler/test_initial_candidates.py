@@ -11,6 +11,8 @@ from conclave.language.classes import model_state
 from conclave.semantics.compiler import initial_candidates
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native.compiled import compile_native
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 from tests.random_models import RandomModel
 
@@ -31,8 +33,7 @@ VARIABLES = [
 ]
 
 
-def random_model(seed: int) -> RandomModel:
-    random = Random(seed)
+def filtered_model(random: Random) -> RandomModel:
     variables = random.sample(VARIABLES, 2)
 
     def number(depth: int) -> str:
@@ -60,24 +61,25 @@ def random_model(seed: int) -> RandomModel:
 def test_the_initial_states_are_those_of_python_in_their_order(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(model_state, "FEW_COMBINATIONS", 3)
     monkeypatch.setattr(initial_candidates, "_BATCH", 7)
-    filtered = 0
-    for seed in range(cases(400)):
-        random = random_model(seed)
+
+    def is_filtered(random: RandomModel) -> bool:
         with pytest.MonkeyPatch.context() as plain:
             plain.setattr(model_state, "INITIAL_FILTERS", [])
             try:
                 model = random.model()
             except ModelMistake:  # no initial state
-                continue
+                return False
         combinations = list(product(*model.initial_values.values()))
         expected = list(filter(model.may_start, combinations))
-        assert list(model.initial_states()) == expected, random
+        assert list(model.initial_states()) == expected
 
         system = compile_model(model)
         native = compile_native(system, optimized=False)
-        assert [system.decode(native.layout.unpack(row)) for row in native.initial] == expected, random
-        filtered += len(initial_candidates.all_candidates(model)) == len(expected) < len(combinations)
-    assert filtered > cases(400) // 3
+        assert [system.decode(native.layout.unpack(row)) for row in native.initial] == expected
+        return len(initial_candidates.all_candidates(model)) == len(expected) < len(combinations)
+
+    filtered = map_examples(is_filtered, strategy_of(filtered_model), seeds=range(cases(400)))
+    assert sum(filtered) > cases(400) // 3
 
 
 def test_a_condition_that_fails_in_one_value_is_reported() -> None:

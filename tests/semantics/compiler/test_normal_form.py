@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave import (
     ANY,
@@ -40,10 +41,11 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import replay
 from tests.generation.counters import with_counters
+from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases
-from tests.random_models import model_of
+from tests.random_models import random_models
 from tests.semantics.compiler.comparing import difference
-from tests.test_random_models import compare
+from tests.test_random_models import FIRST_SCOPES, compare
 
 
 class Everywhere(Crashes):
@@ -159,9 +161,8 @@ class Alone(Crashes):
 @pytest.mark.middle
 def test_random_models_with_unbounded_counters() -> None:
     """Every way to go through them finds the same: see ``tests/test_random_models.py``."""
-    total: Counts[str] = Counts()
-    for seed in range(cases(20)):
-        total += compare(with_counters(model_of(seed), seed), seed)
+    models = st.builds(with_counters, random_models(), choices())
+    total = sum(map_examples(compare, models, FIRST_SCOPES, seeds=range(cases(20))), Counts[str]())
     assert total["searches"] > 1
     assert total["refused"] < 3
 

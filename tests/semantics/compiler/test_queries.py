@@ -19,8 +19,9 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.transitions.expr import Expr, Op, postorder
 from conclave.semantics.transitions.system import TransitionSystem
+from tests.generation.examples import map_examples
 from tests.random_cases import cases, large
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 
 
 class Numbers:
@@ -79,6 +80,8 @@ def test_shipped_models(model: Model, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_random_models(monkeypatch: pytest.MonkeyPatch) -> None:
-    for seed in range(cases(30)):
-        at_once, one_by_one = both(model_of(seed).model_class(), monkeypatch)
-        assert at_once == one_by_one, seed
+    def compare(random: RandomModel) -> None:
+        at_once, one_by_one = both(random.model(), monkeypatch)
+        assert at_once == one_by_one
+
+    map_examples(compare, random_models(), seeds=range(cases(30)))

@@ -3,8 +3,10 @@
 from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave.base.errors import ModelMistake
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 from tests.random_models import RandomModel
 from tests.semantics.compiler.comparing import difference
@@ -68,18 +70,28 @@ class M(Model):
     return found and f"{found}\n{source}"
 
 
+def set_and_element(random: Random) -> tuple[list[int], str, int]:
+    """The numbers of a set, how it is written, and one of them."""
+    numbers = random.sample(random.choice([range(8), range(18), range(-2, 12)]), random.randint(2, 4))
+    return numbers, random.choice(FORMS), random.choice(numbers)
+
+
 @pytest.mark.soundness
 @pytest.mark.parametrize("use", USES)
 def test_a_use_is_refused_or_agrees_with_python(use: str) -> None:
-    random = Random(use)
-    for _ in range(cases(48)):
-        numbers = random.sample(random.choice([range(8), range(18), range(-2, 12)]), random.randint(2, 4))
+    first = 48 * USES.index(use)
+
+    @seeded(range(first, first + cases(48)))
+    @given(strategy_of(set_and_element))
+    def agree(case: tuple[list[int], str, int]) -> None:
         try:
-            found = difference_of(use, numbers, random.choice(FORMS), random.choice(numbers))
+            found = difference_of(use, *case)
         except ModelMistake as mistake:
             assert "sorted(" in mistake.remedy or "min(" in mistake.remedy
         else:
             assert not found
+
+    agree()
 
 
 @pytest.mark.parametrize("use", ORDER_FREE)

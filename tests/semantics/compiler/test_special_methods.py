@@ -9,7 +9,8 @@ import pytest
 from conclave import Model, Range, Var, rule, step_property, when
 from conclave.base.errors import ModelMistake
 from conclave.semantics.traces.step_properties import step_properties_of
-from tests.generation.classes import IMPORTS, program
+from tests.generation.classes import IMPORTS, ClassProgram, programs
+from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases
 from tests.semantics.compiler.comparing import difference
 from tests.semantics.frontend.beside_python import compare
@@ -99,14 +100,15 @@ def size_as_key(key):
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 @pytest.mark.middle
 def test_random_classes_behave_as_in_python_or_are_refused() -> None:
-    accepted = 0
-    for seed in range(total := cases(800)):
-        definitions, body = program(seed)
+    def is_accepted(program: ClassProgram, seed: int) -> bool:
         try:
-            accepted += bool(compare(body, states=6, seed=seed, definitions=definitions).steps)
+            return bool(compare(program.source, states=6, seed=seed, definitions=program.definitions).steps)
         except ModelMistake as mistake:
-            assert mistake.position is not None and mistake.remedy, f"{mistake}\n{definitions}\n{body}"
-    assert accepted > 0.55 * total
+            assert mistake.position is not None and mistake.remedy, mistake
+            return False
+
+    accepted = map_examples(is_accepted, programs(), choices(), seeds=range(cases(800)))
+    assert sum(accepted) > 0.55 * len(accepted)
 
 
 @pytest.mark.parametrize(

@@ -5,10 +5,15 @@ In a form, ``<kind>`` stands for an expression of that kind or for a block, and 
 
 from __future__ import annotations
 
-import random
 import re
 import textwrap
 from itertools import count
+from random import Random
+
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
+from tests.generation.source import Source
 
 LEAVES = {
     "small": ["self.x", "self.a[0]", "self.a[2]", "0", "1", "2", "3", "me.term", "self.peer[1].term"],
@@ -83,12 +88,12 @@ for value in (k % 7, *xs, 9, *ys, 9, *sorted(us), *d, *d.values()):
     self.out = (3 * self.out + value) % 997"""
 
 
-def program(seed: int) -> str:
+def program(chance: Random) -> Source:
     """A body that ends by folding its local names into the state."""
-    chance, numbers = random.Random(seed), count()
+    numbers = count()
 
     def written(kind: str, depth: int) -> str:
-        is_leaf = kind in LEAVES and (depth <= 0 or chance.random() < 0.3)
+        is_leaf = kind in LEAVES and (depth <= 0 or chance.random() >= 0.7)
         form = chance.choice(LEAVES[kind] if is_leaf else FORMS[kind]).replace("$", f"v{next(numbers)}")
         if "lambda" in form or " for " in form:  # where := is not allowed, or would assign another name
             return re.sub(r"<(\w+)>", lambda found: part(found[1], depth).replace("k := ", ""), form)
@@ -105,4 +110,8 @@ def program(seed: int) -> str:
         kinds = ("nested" if depth > 0 and chance.random() < 0.4 else "block" for _ in range(length))
         return "\n".join(written(kind, max(depth, 1) + (kind == "block")) for kind in kinds)
 
-    return "\n".join([START, block(chance.randint(2, 4), 2), END])
+    return Source("\n".join([START, block(chance.randint(2, 4), 2), END]))
+
+
+def programs() -> st.SearchStrategy[Source]:
+    return strategy_of(program)

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import random
 import re
 import textwrap
 from itertools import product
@@ -15,6 +14,8 @@ from conclave import Coordination, Election, check
 from conclave.base.errors import ModelMistake
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.traces.trace_text import budget_names
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import some
 from tests.semantics.frontend.beside_python import load
 
@@ -214,18 +215,23 @@ STAGES = {
         "def q{k}(self):\n    return len(self.x) > 0  #!\n@temporal\ndef t{k}(self): return eventually(self.q{k})",
     ],
 }
+ENGINES = ["explorer", "simulate", "bmc", "bdd"]
 
 
-@pytest.mark.parametrize(("stage", "engine"), list(product(STAGES, ["explorer", "simulate", "bmc", "bdd"])))
+@pytest.mark.parametrize(("stage", "engine"), list(product(STAGES, ENGINES)))
 @pytest.mark.sample(3)
 def test_a_refusal_lists_all_obstacles(tmp_path, stage, engine):
-    rng = random.Random(f"{stage} {engine}")
-    for _ in range(4):
-        body = "\n".join(rng.choice(STAGES[stage]).format(k=k) for k in range(rng.randint(2, 4)))
+    def obstacles(rng):
+        return "\n".join(rng.choice(STAGES[stage]).format(k=k) for k in range(rng.randint(2, 4)))
+
+    def lists_all(body):
         message = message_of(tmp_path, body, engine=engine)
         marked = [k for k, line in enumerate((HEADER + body).splitlines(), start=1) if "#!" in line]
         assert sorted(map(int, re.findall(r"\.py:(\d+):\d+: ", message))) == marked, f"{body}\n{message}"
         assert not re.search(r" at 0x|[a-z]Type\b|<lambda>", message)
+
+    first = 1 + 4 * ENGINES.index(engine)
+    map_examples(lists_all, strategy_of(obstacles), seeds=range(first, first + 4))
 
 
 # A declaration with the type T, a statement that increases the number, and the name of the number.

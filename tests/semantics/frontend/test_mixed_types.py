@@ -10,6 +10,9 @@ from itertools import product
 import pytest
 
 from conclave.base.errors import ModelMistake
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import choices, map_examples
+from tests.generation.source import Source
 from tests.random_cases import cases
 from tests.semantics.frontend.beside_python import compare, faults
 
@@ -64,16 +67,22 @@ def filled(form: str, chance: random.Random, depth: int) -> str:
     return re.sub("@", operand, form)
 
 
+def mixed_body(chance: random.Random) -> Source:
+    value = filled(chance.choice(OPERATIONS), chance, chance.choice((1, 1, 2)))
+    return Source(f"v = {value}\n{chance.choice(USES[:4])}")
+
+
 @pytest.mark.middle
 def test_what_is_accepted_does_what_it_does_in_the_interpreter() -> None:
-    accepted = 0
-    for seed in range(total := cases(400)):
-        chance = random.Random(seed)
-        value = filled(chance.choice(OPERATIONS), chance, chance.choice((1, 1, 2)))
-        with suppress(ModelMistake):
-            compare(f"v = {value}\n{chance.choice(USES[:4])}", states=6, seed=seed, is_plain=False)
-            accepted += 1
-    assert accepted > total / 20
+    def is_accepted(body: Source, seed: int) -> bool:
+        try:
+            compare(body.source, states=6, seed=seed, is_plain=False)
+        except ModelMistake:
+            return False
+        return True
+
+    accepted = map_examples(is_accepted, strategy_of(mixed_body), choices(), seeds=range(cases(400)))
+    assert sum(accepted) > len(accepted) / 20
 
 
 @pytest.mark.middle

@@ -1,7 +1,6 @@
 """Random expressions over random cells, and which of them have a value that matters.
 
-They are made from a seed: arguments come before what uses them, so that the first root that goes wrong shows the
-operator that does.
+Arguments come before what uses them, so that the first root that goes wrong shows the operator that does.
 """
 
 from __future__ import annotations
@@ -11,10 +10,13 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any, cast
 
+from hypothesis import strategies as st
+
 from conclave.language.data.types import FifoLeaf, ScalarLeaf
 from conclave.semantics.transitions.evaluate_expr import evaluate, value_of
-from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from conclave.semantics.transitions.system import Cell, Instance, Predicate, TransitionSystem
+from tests.generation.drawing import strategy_of
 
 SHAPES = [(0, 3), (1, 0), (1, 4), (1, 63), (2, 5), (3, 20), (3, 21), (4, 15), (4, 16), (5, 30), (7, 9), (13, 7)]
 SHAPES += [(21, 3), (21, 4), (31, 2), (32, 2), (33, 2), (62, 1), (62, 3), (1, 64), (1, 100)]
@@ -82,7 +84,7 @@ def bare_system(
     )
 
 
-@dataclass
+@dataclass(repr=False)
 class Case:
     """A system whose instance k writes expression ``roots[k]`` to a cell of its own, and a state for it."""
 
@@ -91,11 +93,14 @@ class Case:
     results: list[int]
     state: tuple[Any, ...]
 
+    def __repr__(self) -> str:
+        return "\n".join([f"Case in {self.state}:", *map(show, self.roots)])
 
-def random_case(seed: int, steps: int = 40) -> Case:
+
+def random_case(random: Random, steps: int = 40) -> Case:
     """A system with expressions of all operators, and one of its states."""
-    maker = _Maker(Random(seed))
-    for kind in ("bool", "int", "bool", "fifo", *maker.random.choices(["bool", "int", "fifo"], k=3)):
+    maker = _Maker(random)
+    for kind in ("bool", "int", "bool", "fifo", *random.choices(["bool", "int", "fifo"], k=3)):
         maker.add_cell(kind)
     for _ in range(steps):
         try:
@@ -103,6 +108,10 @@ def random_case(seed: int, steps: int = 40) -> Case:
         except TooLarge:
             continue
     return maker.case(maker.pool[-steps:])
+
+
+def random_cases() -> st.SearchStrategy[Case]:
+    return strategy_of(random_case)
 
 
 class _Maker:

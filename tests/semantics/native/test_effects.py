@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import importlib.util
 from collections import deque
-from pathlib import Path
+from functools import partial
 from random import Random
 
 import numpy as np
 import pytest
+from hypothesis import strategies as st
 
 from conclave import Bool, Model, Var, rule, when
 from conclave.engines.search.memory import memory_search
@@ -21,14 +21,16 @@ from conclave.semantics.native import effects, step
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, choices, map_examples
 from tests.horizon import UpToHorizon
-from tests.random_cases import cases
+from tests.random_models import RandomModel
 from tests.semantics.native.calling import native_steps
 
 HEAD = """
 from conclave import *
 
-class Handlers(Model):
+class M(Model):
     Node = Range(2)
     Term = {term}
     Note = Record(kind=Range(4), term=Term)
@@ -100,7 +102,7 @@ def block(random: Random, depth: int) -> list[str]:
     lines = []
     for _ in range(random.randint(1, 2)):
         numbers = {"k": random.randrange(4), "r": random.randrange(3)}
-        if random.randrange(4) >= depth:
+        if random.randrange(4) < 4 - depth:
             lines.append(random.choice(STATEMENTS).format(**numbers))
             continue
         lines.append(f"if {random.choice(CONDITIONS).format(**numbers)}:")
@@ -110,40 +112,35 @@ def block(random: Random, depth: int) -> list[str]:
     return lines
 
 
-def handlers(seed: int, folder: Path) -> Model:
-    random = Random(seed)
+def handlers(random: Random) -> RandomModel:
     capacity = random.randint(2, 3)
     term, advance = random.choice([("Counter(2)", "+= 1"), ("Range(2)", "= 1")])
     make_room = random.choice(ROOM).format(capacity=capacity)
     head = HEAD.format(term=term, advance=advance, capacity=capacity, make_room=make_room, unused=random.choice(UNUSED))
-    path = folder / f"handlers{seed}.py"
-    path.write_text(head + "".join(f"        {line}\n" for line in block(random, 4)))
+    return RandomModel(head + "".join(f"        {line}\n" for line in block(random, 4)), ())
 
-    spec = importlib.util.spec_from_file_location(path.stem, path)
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module.Handlers()
+
+MIN_SAVINGS = st.sampled_from([0, 0, 15, 40])
 
 
 @pytest.fixture(autouse=True)
-def low_limits(monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
+def low_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     """Small rules get the code of large ones."""
-    random = Random(seed)
-    monkeypatch.setattr(effects, "MIN_SAVING", random.choice([0, 0, 15, 40]))
     monkeypatch.setattr(step, "MAX_UNFILTERED_NODES", 0)
     monkeypatch.setattr(step, "MAX_UNSKIPPED_NODES", 0)
     monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
 
 
-@pytest.mark.parametrize("seed", range(cases(100)))
-@pytest.mark.sample(3)
-def test_steps_and_errors_are_those_of_the_interpreter(seed: int, tmp_path: Path) -> None:
-    system = compile_model(handlers(seed, tmp_path), [])
-    native = compile_native(system, optimized=seed % 8 == 0, is_probed=seed % 2 == 0)
+def compare_steps(
+    monkeypatch: pytest.MonkeyPatch, made: RandomModel, min_saving: int, is_optimized: bool, is_probed: bool, walk: int
+) -> None:
+    monkeypatch.setattr(effects, "MIN_SAVING", min_saving)
+    system = compile_model(made.model(), [])
+    native = compile_native(system, optimized=is_optimized, is_probed=is_probed)
     interpreter = UpToHorizon.of(system)
 
     # Depth first and shuffled, since links fill only late.
-    random = Random(seed)
+    random = Random(walk)
     waiting = deque(interpreter.initial_states())
     seen = set(waiting)
     for _ in range(120):
@@ -164,6 +161,17 @@ def test_steps_and_errors_are_those_of_the_interpreter(seed: int, tmp_path: Path
         random.shuffle(fresh)
         seen.update(fresh)
         waiting += fresh
+
+
+@batches(2, middle=25, full=100)
+def test_steps_and_errors_are_those_of_the_interpreter(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+    is_optimized = st.sampled_from([False] * 7 + [True])
+    options = MIN_SAVINGS, is_optimized, st.booleans(), choices()
+    map_examples(partial(compare_steps, monkeypatch), strategy_of(handlers), *options, seeds=seeds)
+
+
+def test_optimized_steps_are_those_of_the_interpreter(monkeypatch: pytest.MonkeyPatch) -> None:
+    compare_steps(monkeypatch, handlers(Random(100)), min_saving=0, is_optimized=True, is_probed=True, walk=0)
 
 
 def first_levels(native: NativeSystem) -> list[list[CellState]]:
@@ -229,10 +237,8 @@ class Glances(Model):
         self.right = True
 
 
-@pytest.mark.parametrize("seed", range(cases(60)))
-@pytest.mark.sample(3)
-def test_probes_record_exactly_the_branches_taken(seed: int, tmp_path: Path) -> None:
-    system = compile_model(handlers(seed, tmp_path) if seed else Glances(), [])
+def assert_probes_record_the_branches_taken(model: Model) -> None:
+    system = compile_model(model, [])
     native = compile_native(system, optimized=False, is_probed=True)
     states = [state for level in first_levels(native) for state in level]
 
@@ -241,3 +247,17 @@ def test_probes_record_exactly_the_branches_taken(seed: int, tmp_path: Path) -> 
     in_samples = branches_in(system, [native.layout.unpack(sample.state) for sample in samples])
     assert all(claimed <= taken for claimed, taken in zip(claims, in_samples, strict=True))
     assert set().union(*branches_in(system, states)) <= set().union(*claims)
+
+
+def test_probes_record_the_branches_of_a_skipped_order(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(effects, "MIN_SAVING", 40)
+    assert_probes_record_the_branches_taken(Glances())
+
+
+@batches(2, middle=15, full=60)
+def test_probes_record_exactly_the_branches_taken(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+    def compare(made: RandomModel, min_saving: int) -> None:
+        monkeypatch.setattr(effects, "MIN_SAVING", min_saving)
+        assert_probes_record_the_branches_taken(made.model())
+
+    map_examples(compare, strategy_of(handlers), MIN_SAVINGS, seeds=seeds)

@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-from hypothesis import given, settings
+import pytest
+from hypothesis import given
 from hypothesis import strategies as st
 
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Op, postorder
+from tests.generation.drawing import seeded
 from tests.random_cases import cases
 from tests.semantics.native.calling import native_mask, native_words, unpacked
-from tests.semantics.native.expressions import Case, random_case, undefined
+from tests.semantics.native.expressions import Case, random_cases, undefined
 
 
-@settings(max_examples=cases(150))
-@given(st.integers(0, 2**32))
-def test_random_expressions(seed: int) -> None:
-    case = random_case(seed)
-    native = compile_native(case.system, optimized=seed % 4 == 0)
+@pytest.mark.soundness
+@seeded(cases(150))
+@given(st.sampled_from([False, False, False, True]), random_cases())
+def test_random_expressions(is_optimized: bool, case: Case) -> None:
+    native = compile_native(case.system, optimized=is_optimized)
     compare_steps(case, native)
     compare_predicates(case, native)
 
@@ -63,9 +65,13 @@ def compare_predicates(case: Case, native: NativeSystem) -> None:
 
 def test_the_random_expressions_have_every_operator() -> None:
     seen = {}
-    for seed in range(40):
-        case = random_case(seed)
+
+    @seeded(40)
+    @given(random_cases())
+    def note_operators(case: Case) -> None:
         for root in case.roots:
             if not undefined(root, case.state):
                 seen.update(dict.fromkeys(expr.op for expr in postorder([root])))
+
+    note_operators()
     assert set(seen) == {op for op in vars(Op).values() if isinstance(op, Op)} - {Op.ENTRY}  # see test_tables.py

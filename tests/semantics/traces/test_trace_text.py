@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from enum import Enum
-from random import Random
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from conclave.language.data.types import EnumType, IntType, OptionalType, RecordType
 from conclave.semantics.traces.trace_text import format_value, printable
+from tests.generation.drawing import seeded
 
 pytestmark = pytest.mark.quick
 
@@ -35,11 +37,10 @@ ORDINARY = [
 HIDDEN = ["\x1b[2J", "\r", "\x9b", "\u202e", "\u2028", "a\u200db", "a\U000e0067", "\u200b"]
 
 
-@pytest.mark.parametrize("seed", range(20))
-def test_emoji_and_scripts_with_joiners_are_printable_but_controls_are_not(seed: int) -> None:
-    random = Random(seed)
-    name = " ".join(random.sample(ORDINARY, 3))
-    hidden = random.choice(HIDDEN)
+@seeded(20)
+@given(st.permutations(ORDINARY), st.sampled_from(HIDDEN))
+def test_emoji_and_scripts_with_joiners_are_printable_but_controls_are_not(words: list[str], hidden: str) -> None:
+    name = " ".join(words[:3])
 
     assert printable(name) == name
     assert printable(name + hidden) == name + hidden.encode("unicode_escape").decode()

@@ -14,6 +14,7 @@ from conclave.semantics.transitions.evaluate_expr import evaluate, successors
 from conclave.semantics.transitions.expr import Sort
 from tests.engines.smt.sample_models import SAMPLES, sample
 from tests.engines.smt.states import states_of
+from tests.generation.drawing import seeded
 from tests.random_cases import cases, some
 from tests.random_models import RandomModel, random_models
 
@@ -73,8 +74,8 @@ def test_steps_are_those_of_direct_evaluation(name: str, data: st.DataObject) ->
     check_steps(BatchEvaluator(sample(name)), states)
 
 
+@seeded(cases(15))
 @given(random=random_models(), data=st.data())
-@RELAXED
 def test_steps_of_random_models(random: RandomModel, data: st.DataObject) -> None:
     try:
         system = compile_model(random.model(), random.predicates)

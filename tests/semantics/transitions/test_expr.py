@@ -3,28 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from random import Random
 from typing import Any
 
 import pytest
+from hypothesis import given
 
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from tests.generation.chooser import Chooser
-from tests.random_cases import some
+from tests.generation.drawing import seeded, strategy_of
 
 Cells = list[Any]
 NUMBERS = [(0, 3), (-2, 2), (5, 5), (0, 1), (-7, -3)]
 """Bounds of the scalar cells; two truth values and a queue of three 4-bit elements follow."""
 
 
-@dataclass
+@dataclass(repr=False)
 class Meaning:
     """An expression and what it stands for."""
 
     expr: Expr
     value: Callable[[Cells], Any]
+
+    def __repr__(self) -> str:
+        return show(self.expr)
 
 
 class Builder:
@@ -225,19 +230,25 @@ class Builder:
         return Meaning(t.le(x.expr, y.expr), lambda c: x.value(c) <= y.value(c))
 
 
-@pytest.mark.parametrize("seed", some(range(60), 15))
-@pytest.mark.quick
-def test_simplified_expressions_mean_the_same(seed: int) -> None:
-    builder = Builder(Chooser(Random(seed)))
+def meanings_and_states(random: Random) -> tuple[list[Meaning], list[Cells]]:
+    """Expressions that share their terms, and states to evaluate them in."""
+    builder = Builder(Chooser(random))
+    states = [builder.cells() for _ in range(12)]
     made = []
     for _ in range(40):
         kind = builder.choose.pick([builder.number, builder.truth, builder.queue])
-        try:
+        with suppress(TooLarge):
             made.append(kind(builder.choose.number(1, 4)))
-        except TooLarge:
-            continue
-    for _ in range(12):
-        cells = builder.cells()
+    return made, states
+
+
+@pytest.mark.quick
+@pytest.mark.soundness
+@seeded(15, full=60)
+@given(strategy_of(meanings_and_states))
+def test_simplified_expressions_mean_the_same(case: tuple[list[Meaning], list[Cells]]) -> None:
+    made, states = case
+    for cells in states:
         for meaning, found in zip(made, evaluate([m.expr for m in made], cells), strict=True):
             wanted = meaning.value(cells)
             assert found == wanted, f"{show(meaning.expr)} in {cells}: {found}, not {wanted}"

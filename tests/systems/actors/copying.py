@@ -1,7 +1,6 @@
 """An independent search over actors: it copies objects, and shares no code with Conclave. And random classes for it."""
 
 from copy import deepcopy
-from random import Random
 
 
 class Choose(Exception):
@@ -172,9 +171,8 @@ class Search:
         return urgent + others + (cuts if state["crashes"] else [])
 
 
-def generated(seed):
+def generated(random):
     """The text of a class ``G(Base)`` with few states: it sends only while it has fuel."""
-    random = Random(seed)
     pick = random.choice
 
     def value(names):
@@ -194,7 +192,7 @@ def generated(seed):
             f"self.cancel_timer({pick(['a', 'b'])!r})",
             f"self.x = self.choose([{v} % 3, 2])",
         ]
-        if depth or random.random() < 0.7:
+        if depth or random.random() >= 0.3:
             return [pick(simple)]
         test = pick([f"{v} == {value(names)}", f"{v} < {value(names)}", "self.suspects((self.me + 1) % self.n)"])
         return [

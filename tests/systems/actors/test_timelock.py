@@ -1,6 +1,6 @@
 """Nothing holds if an endless exchange of messages keeps a timer from expiring."""
 
-from random import Random
+from functools import partial
 
 import networkx as nx
 import pytest
@@ -11,6 +11,8 @@ from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.systems.actors.timelock import may_stop_time
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
 from tests.random_cases import middle
 
 RELAY = """
@@ -41,16 +43,23 @@ def checked(directory, replies, reaction="pass", timeout="pass", **asked):
     return check(str(path), n=2, **{"properties": ["uniqueness"], "engine": "explorer"} | asked)
 
 
-@pytest.mark.parametrize("seed", [0, 1, *map(middle, range(2, 16))])
-def test_time_stops_if_some_message_cannot_lead_to_a_last_one(tmp_path, seed):
-    random = Random(seed)
-    replies = {k: random.sample(range(6), random.choice((1, 1, 2))) for k in range(5)} | {5: []}
+def random_replies(random):
+    """For each message, the replies to choose from. Only 5 has none."""
+    return {k: random.sample(range(6), random.choice((1, 1, 2))) for k in range(5)} | {5: []}
+
+
+def compare_with_the_graph(folders, replies):
     graph = nx.DiGraph(replies)
     can_end = all(nx.has_path(graph, message, 5) for message in nx.dfs_tree(graph, 0))
 
-    verdict = checked(tmp_path, replies).verdict("uniqueness")
+    verdict = checked(folders.mktemp("relay"), replies).verdict("uniqueness")
     assert verdict.outcome.value == ("holds" if can_end else "unknown")
     assert ("a loop of node 0 and node 1" in verdict.reason) != can_end
+
+
+@batches(2, middle=16)
+def test_time_stops_if_some_message_cannot_lead_to_a_last_one(tmp_path_factory, seeds):
+    map_examples(partial(compare_with_the_graph, tmp_path_factory), strategy_of(random_replies), seeds=seeds)
 
 
 @pytest.mark.parametrize(("name", "outcome"), [("lease", "holds"), middle("other", "unknown")])

@@ -1,14 +1,15 @@
 """The lines of an actor that no reachable step ran. In the sources here, ``# !`` marks those that are expected."""
 
 import warnings
-from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave import check
 from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.systems.actors.unreached import unreached_lines
-from tests.random_cases import large, some
+from tests.generation.drawing import seeded, strategy_of
+from tests.random_cases import large
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -52,11 +53,10 @@ def random_block(random, indent, counts, depth):
     return lines, counts
 
 
-@pytest.mark.parametrize("seed", some(range(12), 3))
-def test_random_branches_are_reported_exactly(tmp_path, seed):
-    random = Random(seed)
+def branching_actor(random):
+    """The source of an actor in which the unreachable lines are marked."""
     messages = random.randrange(1, 5)
-    source = "\n".join(
+    return "\n".join(
         [
             "from conclave import Actor",
             "class Node(Actor):",
@@ -70,6 +70,11 @@ def test_random_branches_are_reported_exactly(tmp_path, seed):
             *random_block(random, " " * 8, set(range(1, messages + 1)), 2)[0],
         ]
     )
+
+
+@seeded(3, full=12)
+@given(source=strategy_of(branching_actor))
+def test_random_branches_are_reported_exactly(tmp_path, source):
     assert lines_in(checked(tmp_path, source).unreached) == marked(source)
 
 

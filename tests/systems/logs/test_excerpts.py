@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from random import Random
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from conclave.command.main import main
+from tests.generation.drawing import seeded
 from tests.random_cases import cases, large, some
 from tests.systems.logs.explained_files import MODELS
 from tests.systems.logs.samples import Lines, judged, samples, saved, system_of
@@ -44,16 +46,20 @@ def explained(folder: Path, capsys, system: str, lines: list[str], *more: str) -
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 3))
 @pytest.mark.sample(1)
-def test_a_few_lines_of_one_member_are_inconclusive(tmp_path: Path, system: str) -> None:
+def test_a_few_lines_of_one_member_are_inconclusive(tmp_path_factory: pytest.TempPathFactory, system: str) -> None:
     """All samples have several members. Only a holder of Patroni's lock needs no other member."""
     places = matches(system, r"(?i)elect|vote|leader|term|lock")
-    for seed in range(cases(60)):
-        random = Random(f"{system} {seed}")
-        sample, member, index, _ = random.choice(places)
-        excerpt = HEALTHY[sample][member][index : index + random.randint(1, 8)]
-        status, result = judged(sample, {member: excerpt}, tmp_path / str(seed))
+
+    @seeded(cases(60))
+    @given(st.integers(0, len(places) - 1), st.integers(1, 8))
+    def is_inconclusive(place: int, length: int) -> None:
+        sample, member, index, _ = places[place]
+        excerpt = HEALTHY[sample][member][index : index + length]
+        status, result = judged(sample, {member: excerpt}, tmp_path_factory.mktemp("excerpt"))
         holds_lock = system == "patroni" and status == 0 and any(not lead.is_implied for lead in result.leads)
         assert status == 2 or holds_lock, (sample, excerpt)
+
+    is_inconclusive()
 
 
 NAMES_LEADER = {

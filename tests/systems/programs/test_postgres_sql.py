@@ -3,11 +3,12 @@
 import re
 from itertools import product
 from pathlib import Path
-from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave.base.errors import ModelMistake
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 from tests.systems.programs.model_postgres import Model, retuned
 from tests.systems.programs.real_postgres import Client, real_postgres
@@ -83,14 +84,15 @@ def without_regard_to_types(random):
 @pytest.mark.middle
 def test_any_statement_is_answered_as_by_postgresql_or_refused(client):
     reset(client)
-    differences = []
     compared = {True: 0, False: 0}
-    for seed in range(cases(8000)):
-        sql = without_regard_to_types(Random(seed))
+
+    @seeded(cases(8000))
+    @given(strategy_of(without_regard_to_types))
+    def agree(sql):
         try:
             (found,) = in_model([sql])
         except ModelMistake:
-            continue
+            return
         client.ask("BEGIN")
         expected = client.ask(sql, arguments_of(sql)) | {"status": "I"}
         client.ask("ROLLBACK")
@@ -98,7 +100,7 @@ def test_any_statement_is_answered_as_by_postgresql_or_refused(client):
         # A statement with several mistakes may fail with any of them.
         is_rejected = "error" in expected
         compared[is_rejected] += 1
-        if found != expected and not (is_rejected and "error" in found):
-            differences.append(f"{sql}\n  {found}\n  {expected}")
-    assert not differences, "\n".join(differences)
+        assert found == expected or (is_rejected and "error" in found)
+
+    agree()
     assert min(compared.values()) > cases(8000) / 20

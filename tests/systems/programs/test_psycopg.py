@@ -10,10 +10,13 @@ from random import Random
 from uuid import UUID
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from tests.random_cases import cases, large
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import large
 from tests.systems.programs.model_postgres import SCHEMA, Model
 from tests.systems.programs.real_postgres import real_postgres
 
@@ -70,43 +73,63 @@ def connect(port):
     return psycopg.connect(f"postgresql://postgres@127.0.0.1:{port}?options=-c%20lock_timeout%3D9h")
 
 
-def act(database, random):
+def random_action(random):
+    """The kind of an action, and its arguments."""
+    kind = random.choice(["commit", *["select"] * 3, "client cursor", "insert", "many", "block", "stream", "text"])
+    match kind:
+        case "select":
+            return kind, random.choice(VALUES), random.choice("sbt"), random.choice([False, True])
+        case "client cursor":
+            return kind, random.choice(VALUES)
+        case "insert":
+            return kind, random.randrange(12), random.choice([False, True])
+        case "many":
+            return kind, [[random.randrange(12)] for _ in range(3)]
+        case "block":
+            return kind, random.choice([False, True]), random_action(random)
+        case "text":
+            return kind, random.choice(["", "SELEC", "SHOW lock_timeout", "DELETE FROM t; SELECT 1"])
+    return (kind,)
+
+
+def random_actions(random):
+    """A hundred actions, nearly always. A failure can shrink to fewer."""
+    return [random_action(random) for _ in range(min(100, random.randint(1, 10_000)))]
+
+
+def act(database, action):
     cursor = database.cursor()
-    value = random.choice(VALUES)
-    keys = [[random.randrange(12)] for _ in range(3)]
-    match random.randrange(10):
-        case 0 | 1 | 2:
-            is_binary = random.random() < 0.5 and not isinstance(value, Decimal)
-            cursor.execute(f"SELECT %{random.choice('sbt')} AS x", [value], binary=is_binary)
-        case 3:
+    match action:
+        case "select", value, form, is_binary:
+            cursor.execute(f"SELECT %{form} AS x", [value], binary=is_binary and not isinstance(value, Decimal))
+        case "client cursor", value:
             cursor = psycopg.ClientCursor(database).execute("SELECT %s AS x", [value])
-        case 4:
-            cursor.execute(INSERT, keys[0], prepare=random.random() < 0.5)
-        case 5:
+        case "insert", key, prepare:
+            cursor.execute(INSERT, [key], prepare=prepare)
+        case "many", keys:
             cursor.executemany(INSERT, keys, returning=True)
-        case 6:
-            with database.transaction(force_rollback=random.random() < 0.5):
-                return act(database, random)
-        case 7:
+        case "block", rolls_back, inner:
+            with database.transaction(force_rollback=rolls_back):
+                return act(database, inner)
+        case ("stream",):
             rows = list(cursor.stream("SELECT id FROM t ORDER BY id"))
             cursor.execute("")  # libpq 15 would keep its mode of single rows in a pipeline that follows
             return rows
-        case 8:
-            cursor.execute(random.choice(["", "SELEC", "SHOW lock_timeout", "DELETE FROM t; SELECT 1"]))
-        case 9:
+        case "text", sql:
+            cursor.execute(sql)
+        case ("commit",):
             database.commit()
     columns = [(column.name, column.type_code) for column in cursor.description or ()]
     return columns, columns and cursor.fetchall(), cursor.rowcount, cursor.statusmessage
 
 
-def session(port, seed):
-    random = Random(seed)
+def session(port, autocommit, actions):
     seen = []
     with connect(port) as database:
-        database.autocommit = seed % 2
-        for _ in range(100):
+        database.autocommit = autocommit
+        for action in actions:
             try:
-                seen.append((act(database, random), database.info.transaction_status))
+                seen.append((act(database, action), database.info.transaction_status))
             except psycopg.Error as error:
                 seen.append((type(error), error.diag.constraint_name, database.info.transaction_status))
                 database.rollback()
@@ -122,17 +145,19 @@ def beside_libpq(function):
     return expected
 
 
-@pytest.mark.sample(1)
-@pytest.mark.parametrize("seed", range(cases(30)))
-def test_a_session_is_the_same_with_either_layer_and_either_server(real, seed):
-    def on_real_server():
+@batches(1, middle=8, full=30)
+def test_a_session_is_the_same_with_either_layer_and_either_server(real, seeds):
+    def on_real_server(autocommit, actions):
         with connect(real.port) as database:
             database.execute(f"DROP TABLE IF EXISTS t, log; {SCHEMA}")
-        return session(real.port, seed)
+        return session(real.port, autocommit, actions)
 
-    expected = beside_libpq(on_real_server)
-    with served_model() as port, python_layer():
-        assert session(port, seed) == expected
+    def compare(autocommit, actions):
+        expected = beside_libpq(lambda: on_real_server(autocommit, actions))
+        with served_model() as port, python_layer():
+            assert session(port, autocommit, actions) == expected
+
+    map_examples(compare, st.booleans(), strategy_of(random_actions), seeds=seeds)
 
 
 @pytest.mark.parametrize("ending", ["cancel", "terminate", "hang up"])

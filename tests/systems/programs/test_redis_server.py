@@ -12,16 +12,17 @@ from collections import defaultdict
 from contextlib import ExitStack
 from itertools import permutations
 from pathlib import Path
-from random import Random
 from types import SimpleNamespace
 
 import pytest
+from hypothesis import given
 
 from conclave import RedisServer, check
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.growth import probe_growth
+from tests.generation.drawing import seeded, strategy_of
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -76,34 +77,36 @@ def read_reply(file, is_nested=False):
     return sign, rest.split()[0] if sign == b"-" else f"{int(rest):.2g}" if sign == b":" else rest
 
 
-@pytest.mark.parametrize("seed", range(4))
-def test_clients_that_wait_are_served_within_a_pipeline_as_by_redis(real, seed):
-    random = Random(seed)
-    admin = redis.Redis(unix_socket_path=real)
+def waiting_and_writing(random):
+    """The pipelines of three clients. What follows a command that has waited runs after the one that has woken it."""
     waits = ["BLPOP a 0", "BRPOP a 0", "BLPOP b 0", "BLMOVE a b LEFT RIGHT 0", "BRPOPLPUSH b a 0", "BLMPOP 0 1 a LEFT"]
     writes = ["RPUSH a 1", "RPUSH a 2 3", "LPUSH b 4", "DEL a", "DEL b", "LPOP a", "LLEN a", "LRANGE b 0 -1"]
+    pipelines = [[random.choice(waits), "GET done"] for _ in range(2)]
+    return [*pipelines, [*(random.choice(writes) for _ in range(5)), "SET done 1"]]
 
-    for _ in range(6):
-        ours = Driven()
-        admin.flushall()
-        # What follows a command that has waited runs after the pipeline that has woken it.
-        pipelines = [[random.choice(waits), "GET done"] for _ in range(2)]
-        pipelines.append([*random.choices(writes, k=5), "SET done 1"])
-        with ExitStack() as stack:
-            files = []
-            for who, lines in enumerate(pipelines):
-                connection = stack.enter_context(socket.socket(socket.AF_UNIX))
-                connection.settimeout(PATIENCE), connection.connect(real)
-                files.append(stack.enter_context(connection.makefile("rb")))
-                data = "".join(f"{line}\r\n" for line in lines).encode()
-                connection.sendall(data), ours.on_data((who, 0), data)
-                await_blocked(admin, len(ours._blocked), pipelines)
 
-            for (who, _), output in ours.output.items():
-                replies = io.BytesIO(output)
-                while replies.tell() < len(output):
-                    assert read_reply(replies) == read_reply(files[who]), pipelines
-        await_blocked(admin, 0, pipelines)
+@seeded(24)
+@given(pipelines=strategy_of(waiting_and_writing))
+def test_clients_that_wait_are_served_within_a_pipeline_as_by_redis(real, pipelines):
+    admin = redis.Redis(unix_socket_path=real)
+    admin.flushall()
+    await_blocked(admin, 0, pipelines)
+    ours = Driven()
+    with ExitStack() as stack:
+        files = []
+        for who, lines in enumerate(pipelines):
+            connection = stack.enter_context(socket.socket(socket.AF_UNIX))
+            connection.settimeout(PATIENCE), connection.connect(real)
+            files.append(stack.enter_context(connection.makefile("rb")))
+            data = "".join(f"{line}\r\n" for line in lines).encode()
+            connection.sendall(data), ours.on_data((who, 0), data)
+            await_blocked(admin, len(ours._blocked), pipelines)
+
+        for (who, _), output in ours.output.items():
+            replies = io.BytesIO(output)
+            while replies.tell() < len(output):
+                assert read_reply(replies) == read_reply(files[who]), pipelines
+    await_blocked(admin, 0, pipelines)
 
 
 def await_blocked(admin, count, history):

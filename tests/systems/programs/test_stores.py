@@ -4,13 +4,14 @@ import json
 import subprocess
 import sys
 from pathlib import Path
-from random import Random
 from urllib.parse import quote, urlencode
 
 import pytest
+from hypothesis import given
 
 from conclave import HttpServer, check
 from conclave.errors import ModelMistake
+from tests.generation.drawing import randoms, seeded
 from tests.random_cases import cases, large
 from tests.systems.programs.driven import Driven
 
@@ -147,9 +148,9 @@ def encoded(random, method, path, query, name, value):
     )
 
 
-@pytest.mark.parametrize("seed", range(cases(40)))
-def test_requests_are_understood_however_they_are_split(seed):
-    random = Random(seed)
+@seeded(cases(40))
+@given(randoms())
+def test_requests_are_understood_however_they_are_split(random):
     values = [["GET", "PUT"], ["/", "/a b/é"], [{}, {"a": "", "b&": "1 2"}], ["x", "a: b"], [None, {"a": "é" * 9}]]
     requests = [list(map(random.choice, values)) for _ in range(3)]
     data = b"".join(encoded(random, *request) for request in requests)

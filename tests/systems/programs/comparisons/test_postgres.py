@@ -3,7 +3,6 @@
 import re
 import select
 from functools import partial
-from random import Random
 from socket import MSG_PEEK
 
 import pytest
@@ -12,6 +11,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import precondition, rule
 
 from conclave.base.errors import ModelMistake
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 from tests.systems.programs.comparisons.generation import SEEDS, Collecting, run_machine
 from tests.systems.programs.comparisons.statements import LOCKS, ROWS, SAVEPOINTS, TABLES, generate, templates_of
@@ -189,20 +189,28 @@ def test_an_insert_that_waits_at_its_second_key_holds_its_first(postgres):
     replay([*script, (0, "COMMIT", (), model.send(0, "COMMIT"))], postgres)
 
 
+def random_select(random):
+    kind = random.choice(["int", "float", "string", "bool", "interval", "date"])
+    return generate(random, f"SELECT {{{kind}}} AS x")
+
+
 def test_expressions_have_the_values_and_types_of_postgresql(postgres):
     client = Client(postgres.port)
-    compared = 0
-    for seed in range(cases(2000)):
-        random = Random(seed)
-        kind = random.choice(["int", "float", "string", "bool", "interval", "date"])
-        sql, arguments = generate(random, f"SELECT {{{kind}}} AS x")
+    compared = []
+
+    @seeded(cases(2000))
+    @given(strategy_of(random_select))
+    def agree(select):
+        sql, arguments = select
         expected = client.ask(sql, arguments)
         # PostgreSQL computes constants in advance, so it may also fail in a branch that is not taken.
         if expected.get("error") not in ("22003", "22012"):
-            compared += 1
-            assert retuned(lambda world: Model(world, "").send(0, sql, arguments))[0] == expected, (sql, arguments)  # noqa: B023
+            compared.append(sql)
+            assert retuned(lambda world: Model(world, "").send(0, sql, arguments))[0] == expected
+
+    agree()
     client.socket.close()
-    assert compared > cases(2000) * 0.8
+    assert len(compared) > cases(2000) * 0.8
 
 
 @settings(max_examples=cases(20), derandomize=True, database=None)
