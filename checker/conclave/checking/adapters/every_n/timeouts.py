@@ -53,7 +53,8 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
         if verdict.property in refuted:
             # A suite may skip what is unsupported, but never an invariant whose proof has failed.
             cause = Cause.UNSUPPORTED if verdict.property in temporal else Cause.INCONCLUSIVE
-            return verdict.as_unknown(Stop(cause, _NEEDS_TIMING), keeps_trace=False)
+            unknown = verdict.as_unknown(Stop(cause, _NEEDS_TIMING), keeps_trace=False)
+            return replace(unknown, position=verdict.position)  # where it is violated under any timing
         return verdict
 
     parameters = {name: value for name, value in result.parameters.items() if name != EARLY_TIMEOUTS}
