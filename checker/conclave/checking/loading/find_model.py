@@ -1,4 +1,9 @@
-"""Loads a model by its shipped name (``chang-roberts``) or by its path (``./my_election.py:MyElection``)."""
+"""Loads a model by its shipped name (``chang-roberts``) or by its path (``./my_election.py:MyElection``).
+
+A user's file is executed as a module of its own, whose name comes from its path, and is reused until
+``unload_edited`` finds it changed. Its models are its public subclasses of ``Model`` that have a rule, and those that
+``MODEL_BUILDERS`` make of its actors. An exception while it loads becomes a ``ModelMistake`` with place and remedy.
+"""
 
 import difflib
 import hashlib
