@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from itertools import count
+from types import TracebackType
 from typing import Any, TypeVar
 
 import pytest
@@ -47,7 +48,7 @@ def map_examples(compare: Callable[..., T], *strategies: st.SearchStrategy[Any],
     """The results of ``compare`` on the example of each seed. Seed 0 adds the plainest example, uncounted."""
     calls = count()
     results: list[T] = []
-    failures: dict[str, Exception] = {}
+    failures: dict[str, tuple[Exception, TracebackType | None]] = {}
     passed: set[str] = set()
     failed_case: tuple[Any, ...] = ()
 
@@ -71,9 +72,10 @@ def map_examples(compare: Callable[..., T], *strategies: st.SearchStrategy[Any],
                 passed.add(shown)
                 return
             except Exception as failure:
-                failures[shown] = failure
+                failures[shown] = failure, failure.__traceback__
         failed_case = case
-        raise failures[shown]
+        known, traceback = failures[shown]
+        raise known.with_traceback(traceback)  # or it would grow each time
 
     try:
         run()

@@ -4,7 +4,6 @@ import json
 import subprocess
 import sys
 from fractions import Fraction
-from random import Random
 
 import pytest
 
@@ -12,6 +11,8 @@ from conclave import check
 from conclave.base.deadline import OutOfTime
 from conclave.errors import UsageError
 from conclave.systems.actors import endless as endless_actors
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import large, some
 
 from .test_hidden_state import refusal, written
@@ -26,7 +27,7 @@ def actor_file(tmp_path, body):
 
 def decision_tree(random, depth, is_plain):
     """Return an expression of choices, and the least and the greatest probability that it is true."""
-    if depth == 0 or (depth == 1 and random.random() < 0.3):
+    if depth == 0 or (depth == 1 and random.random() >= 0.7):
         wins = random.random() < 0.5
         return str(wins), Fraction(wins), Fraction(wins)
     subtrees = [decision_tree(random, depth - 1, False) for _ in range(random.randint(2, 3))]
@@ -36,18 +37,27 @@ def decision_tree(random, depth, is_plain):
     return (code, min(lows), max(highs)) if is_plain else (code, sum(lows) / len(lows), sum(highs) / len(highs))
 
 
-@pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
-def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
-    code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
-    start, header = [
-        ("pass", "on_start(self)"),
-        ("self.set_timer('t')", "on_timeout(self, timer)"),
-        ("self.send(0, 1)", "on_message(self, sender, message)"),
-    ][seed % 3]
-    body = f"    def on_start(self): {start}\n    def {header}: self.leader = 0 if {code} else None\n"
-    command = [sys.executable, "-m", "conclave", "chance", str(actor_file(tmp_path, body)), "n=1", "--json"]
-    result = json.loads(subprocess.run(command, capture_output=True, text=True, check=False).stdout)
-    assert [low, high] == list(map(Fraction, result["chances"]["probability"]))
+HANDLERS = [
+    ("pass", "on_start(self)"),
+    ("self.set_timer('t')", "on_timeout(self, timer)"),
+    ("self.send(0, 1)", "on_message(self, sender, message)"),
+]
+
+
+@pytest.mark.parametrize("variant", [0, *map(large, range(1, 6))])
+def test_probabilities_are_those_of_the_decision_tree(tmp_path_factory, variant):
+    start, header = HANDLERS[variant % 3]
+    is_plain = variant % 2
+
+    def compare(tree):
+        code, low, high = tree
+        body = f"    def on_start(self): {start}\n    def {header}: self.leader = 0 if {code} else None\n"
+        file = actor_file(tmp_path_factory.mktemp("tree"), body)
+        command = [sys.executable, "-m", "conclave", "chance", str(file), "n=1", "--json"]
+        result = json.loads(subprocess.run(command, capture_output=True, text=True, check=False).stdout)
+        assert [low, high] == list(map(Fraction, result["chances"]["probability"]))
+
+    map_examples(compare, strategy_of(decision_tree, 2 + is_plain, is_plain), seeds=[6 + variant])
 
 
 COIN = """\

@@ -9,10 +9,11 @@ import subprocess
 import sys
 import sysconfig
 import textwrap
+from itertools import count
 from pathlib import Path
-from random import Random
 
 import pytest
+from hypothesis import given, note
 
 from conclave import check
 from conclave.base.errors import ModelMistake
@@ -22,6 +23,7 @@ from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.systems.programs.loading import kernel, library
 from conclave.systems.programs.process import ProgramProcess
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases, large, some
 
 SAMPLES = Path(__file__).parent / "samples"
@@ -155,20 +157,21 @@ def test_requests_needs_no_exact_time_until_it_has_cookies(jobs, tmp_path):
 # The machinery
 
 
-def random_tree(random, directory, top):
-    """Write packages with and without ``__init__`` whose modules import each other in all ways, in cycles, too."""
-    packages = [top, f"{top}.p", f"{top}.q", f"{top}.p.r"]
+def random_tree(random):
+    """Packages with and without ``__init__`` whose modules import each other in all ways, in cycles, too.
+
+    Return the text of each file below ``TOP``, and a script that imports some of them.
+    """
+    packages = ["TOP", "TOP.p", "TOP.q", "TOP.p.r"]
+    files = {}
     modules = [f"{package}.{name}" for package in packages for name in "ab"]
     for name in (*packages, *modules):
-        path = directory.joinpath(*name.split("."))
-        if name in packages:
-            path.mkdir(parents=True)
         if name in packages and random.random() < 0.4:
             continue
 
         depth = name.count(".") + (name in packages)
         lines = ["seen = []"]
-        for target in random.sample([*packages[1:], *modules, f"{top}.missing"], 2):
+        for target in random.sample([*packages[1:], *modules, "TOP.missing"], 2):
             parent, _, child = target.rpartition(".")
             relative = "." * depth + parent.partition(".")[2]
             statement = random.choice(
@@ -183,30 +186,40 @@ def random_tree(random, directory, top):
             lines += [f"try: {statement}; seen.append([getattr(it, '__name__', it), hasattr(it, 'done')])"]
             lines += ["except ImportError as error: seen.append(type(error).__name__)"]
         lines.append("done = __name__, __package__, __spec__.parent")
-        (path / "__init__.py" if name in packages else path.with_suffix(".py")).write_text("\n".join(lines))
-    return modules
+        files[name.replace(".", "/") + ("/__init__.py" if name in packages else ".py")] = "\n".join(lines)
+
+    stub, *wanted = random.sample(modules, 4)
+    replacement = random.choice(["None", "types.SimpleNamespace(done='stub', __name__='stub', __spec__=None)"])
+    script = f"""
+        if {random.choice([False, True])}: sys.modules[{stub!r}] = {replacement}
+        found = [importlib.import_module(name) for name in {wanted}]
+        result = [json.dumps([[one.seen, one.done] for one in found])]
+    """
+    return files, textwrap.dedent(script)
 
 
 @pytest.mark.parametrize("place", ["own", "site-packages"])
 @pytest.mark.sample(1)
 def test_random_packages_are_imported_as_by_python(jobs, tmp_path, place):
-    sources = []
-    for seed in range(cases(60)):
-        random = Random(seed)
-        modules = random_tree(random, tmp_path / place, f"tree{seed}")
-        stub, *wanted = random.sample(modules, 4)
-        replacement = random.choice(["None", "types.SimpleNamespace(done='stub', __name__='stub', __spec__=None)"])
-        sources.append(
-            textwrap.dedent(f"""
-                import importlib, json, sys, types
-                sys.path.append({str(tmp_path / place)!r})
-                if {seed % 2}: sys.modules[{stub!r}] = {replacement}
-                found = [importlib.import_module(name) for name in {wanted}]
-                result = [*globals().get("result", ()), json.dumps([[one.seen, one.done] for one in found])]
-            """)
-        )
-    for source, expected in zip(sources, really("".join(sources), tmp_path), strict=True):
-        assert jobs.run(source) == [expected], source
+    directory = tmp_path / place
+    head = f"import importlib, json, sys, types\nsys.path.append({str(directory)!r})"
+    numbers = count()
+
+    @seeded(cases(60))
+    @given(strategy_of(random_tree))
+    def agree(tree):
+        files, script = tree
+        top = f"tree{next(numbers)}"  # all jobs share what has been imported
+        for name, text in files.items():
+            note(f"# {name}\n{text}")
+            path = directory / name.replace("TOP", top)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text.replace("TOP", top))
+
+        source = head + script.replace("TOP", top)
+        assert jobs.run(source) == really(source, tmp_path)
+
+    agree()
 
 
 IDIOMS = {
