@@ -63,6 +63,14 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return None if b"pytest.mark.quick" in collection_path.read_bytes() else True
 
 
+def pytest_make_parametrize_id(config: pytest.Config, val: object) -> str | None:
+    """Leave the place of the checkout out of ids, so that tests/slow.txt fits every clone."""
+    top = f"{config.rootpath}{os.sep}"
+    if isinstance(val, str) and top in val:
+        return val.replace(top, "").encode("unicode_escape").decode()
+    return None
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_pycollect_makeitem(collector: pytest.Collector) -> Generator[None, Any, Any]:
     """Collect only those cases of a test that are asked for."""

@@ -96,9 +96,10 @@ class Trial:
                 yield self.describe(verdict)
 
 
-def trials(*usual: tuple[str, int], repeated: Sequence[tuple[str, int]] = ()) -> list[Any]:
-    """Some pairs of a border and a seed, and in a full test the first seeds of all borders, too."""
-    others = [pair for pair in product(BORDERS, range(3)) if pair not in (*usual, *repeated)]
+def trials(*usual: tuple[str, int], repeated: Sequence[tuple[str, int]] = (), refused: Sequence[str] = ()) -> list[Any]:
+    """Some pairs of a border and a seed, and in a full test the first seeds of all borders that are not refused."""
+    kinds = [kind for kind in BORDERS if kind not in refused]
+    others = [pair for pair in product(kinds, range(3)) if pair not in (*usual, *repeated)]
     return [*usual, *(middle(*pair) for pair in repeated), *(large(*pair) for pair in others)]
 
 
@@ -110,10 +111,8 @@ def test_engines_for_one_size(kind: str, seed: int, tmp_path: Path) -> None:
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0)))
+@pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0), refused=("open queue", "open bag")))
 def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
-    if kind in ("open queue", "open bag"):
-        pytest.skip("every-n refuses this type")
     trial = Trial(kind, seed, tmp_path)
     assert [wrong for name in ("close", "elects") for wrong in trial.false_certificates("every-n", name)] == []
 

@@ -83,8 +83,7 @@ def with_more_and_more(cls: type[Model]) -> Iterator[tuple[str, list[Model]]]:
 
 def assert_no_run_is_lost(cls: type[Model]) -> None:
     pairs = [(fault, *pair) for fault, models in with_more_and_more(cls) for pair in pairwise(models)]
-    if not pairs:
-        pytest.skip("the model accepts no two amounts of a fault")
+    assert pairs, "the model accepts no two amounts of a fault"
     lost = {}
     for fault, fewer, more in pairs:
         for seed in range(cases(24)):
@@ -94,10 +93,11 @@ def assert_no_run_is_lost(cls: type[Model]) -> None:
 
 
 WITH_LIMITED_LINKS = ("bully", "lamport", "ring")
+SHIPPED = [name for name in shipped_models() if name != "raft-timeouts"]  # it accepts no two amounts of a fault
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("name", [name if name in WITH_LIMITED_LINKS else large(name) for name in shipped_models()])
+@pytest.mark.parametrize("name", [name if name in WITH_LIMITED_LINKS else large(name) for name in SHIPPED])
 def test_shipped_models(name: str) -> None:
     assert_no_run_is_lost(find_model(name))
 

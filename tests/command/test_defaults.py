@@ -55,7 +55,7 @@ def test_the_command_line_counts(project: Path, capsys: pytest.CaptureFixture[st
         ("suites = [3]", "suites = [3]; it is a list of suites"),
         ('suites = "bully"', "suites = 'bully'; it is a list of suites"),
         ("seconds =", "Invalid value"),
-        ("[[tool.conclave.regression.suites]]", "suites = [{}]; it is a list of suites"),
+        ("[[tool.conclave.suites]]", "suites = [{}]; it is a list of suites"),
     ],
 )
 def test_errors_are_reported_with_their_location(
