@@ -59,7 +59,7 @@ def shipped_models() -> dict[str, type[Model]]:
 
 
 def shipped_mistakes() -> dict[str, type[Model]]:
-    """Return all shipped mistakes by name: ``NoVoteOnDisk`` in ``mistakes/raft.py`` is ``raft-no-vote-on-disk``."""
+    """Return all shipped mistakes by name: ``VoteNotOnDisk`` in ``mistakes/raft.py`` is ``raft-vote-not-on-disk``."""
     from conclave.models import mistakes as folder
 
     return {

@@ -710,7 +710,7 @@ class Compiler:
 
         execution = self._executions.get(candidate)
         if execution is None or not execution.context.used <= self.constants.keys():
-            defer_range_checks = execution is not None and execution.context.keeps_numbers
+            defer_range_checks = execution is not None and execution.context.defer_range_checks
             execution = self._execute_rule(candidate, defer_range_checks)
             if execution.context.has_late_guard and not defer_range_checks:
                 execution = self._execute_rule(candidate, defer_range_checks=True)

@@ -151,7 +151,7 @@ class Context:
         self.horizon: dict[Limit, Expr] = {}
         """For the text of each bound, the condition under which the step exceeds it."""
 
-        self.keeps_numbers = defer_range_checks
+        self.defer_range_checks = defer_range_checks
         """Whether an out-of-range number is stored unchanged, and checked only at the end of the step."""
         self.may_overflow = False
         self.has_late_guard = False

@@ -284,7 +284,7 @@ class Evaluator(ABC):
             raise node.refuse(str(problem), remedy) from None
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
-        """Convert an object for storing it in the state. See ``Context.keeps_numbers``."""
+        """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
         context = self.context
         value = self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:
@@ -297,7 +297,7 @@ class Evaluator(ABC):
             value = integer(self.number(value, node))
             source_type = value.type
 
-        if not context.keeps_numbers or not isinstance(source_type, types.IntType):
+        if not context.defer_range_checks or not isinstance(source_type, types.IntType):
             before = len(context.checks)
             result = self.convert(value, value_type, node)
             context.may_overflow |= len(context.checks) > before

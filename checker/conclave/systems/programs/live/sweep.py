@@ -230,7 +230,9 @@ class Sweep:
             self._endure_loss(run, place, duration, leaders)
         elif ends := _ends_of_fault(run, place.fault):
             self._endure(run, place, duration, leaders)
-            any(self._goes_on(run) and run.take(step) for step in ends)
+            for step in ends:
+                if self._goes_on(run) and run.take(step):
+                    break
 
         self._wait(run, self._longest(), _AFTERMATH_STEPS)
         if self._expects_leader:
