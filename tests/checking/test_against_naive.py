@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import chain
 from random import Random
 from typing import Any
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave.checking.verdicts.temporal import decide
 from conclave.engines.counterexamples.confirm import confirm_lasso
@@ -22,8 +25,10 @@ from tests.checking.fair_models import MODELS, renamed, with_random_fairness
 from tests.checking.naive import Faulty, Naive, TooLarge
 from tests.engines.liveness import oracle
 from tests.engines.liveness.generate import branching_formula, common_formula, random_formula
-from tests.random_cases import cases, some
-from tests.random_models import model_of
+from tests.generation.drawing import randoms
+from tests.generation.examples import batches, choices, map_examples
+from tests.random_cases import some
+from tests.random_models import RandomModel, random_models
 
 MEMORY = 64 << 20
 MOST = 70
@@ -49,12 +54,11 @@ def means(text: str) -> Callable[[Step], bool]:
     return lambda step: any(is_one(step, name) for name in text.split(" or "))
 
 
-def compare(name: str, seed: int) -> list[bool]:
+def compare(name: str, rng: Random) -> list[bool]:
     """Decide random formulas about a model twice; the verdicts."""
     make, predicates, texts = MODELS[name]
-    rng = Random(f"{name} {seed}")
     model = with_random_fairness(make(), rng)
-    return compare_model(model, predicates, texts, rng, f"{name}, seed {seed}")
+    return compare_model(model, predicates, texts, rng)
 
 
 def compare_model(
@@ -62,7 +66,6 @@ def compare_model(
     predicates: Sequence[Callable[[Any], bool]],
     texts: Sequence[str],
     rng: Random,
-    title: str,
     naive: Naive | None = None,
 ) -> list[bool]:
     """Decide random formulas over three predicates and two names of steps twice; the verdicts."""
@@ -91,7 +94,7 @@ def compare_model(
             expected = set(naive.initial) <= oracle.branching(cases[False], plain)
         else:
             expected = oracle.holds(cases[True], plain)
-        assert found.holds == expected, f"{title}: {claim}, {[rule.fairness for rule in model.rules]}"
+        assert found.holds == expected, f"{claim}, {[rule.fairness for rule in model.rules]}"
         if found.lasso is not None:
             initial, taken, loop_start = runs.lasso(found.lasso)
             confirm_lasso(replay(model, initial, taken, loop_start), claim)
@@ -100,8 +103,9 @@ def compare_model(
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
 @pytest.mark.sample(1)
+@pytest.mark.soundness
 def test_models_with_random_fairness(name: str) -> None:
-    verdicts = [holds for seed in range(2) for holds in compare(name, seed)]
+    verdicts = [*chain(*map_examples(partial(compare, name), randoms(), seeds=[1, 2]))]
     assert any(verdicts) and not all(verdicts)
 
 
@@ -109,10 +113,9 @@ def anything(m: Any) -> bool:
     return True
 
 
-def compare_random(seed: int) -> list[bool]:
+def compare_random(random: RandomModel, choice: int) -> list[bool]:
     """Decide random formulas about a random model; nothing, where it is at fault or too large for a naive procedure."""
-    rng = Random(f"random model {seed}")
-    random = model_of(seed, rng.choice([1, 1, 2]))
+    rng = Random(choice)
     model = random.model()
     if rng.random() < 0.5:
         model = with_random_fairness(model, rng)
@@ -127,12 +130,13 @@ def compare_random(seed: int) -> list[bool]:
     sound = [one.function for one in random.predicates if all(naive.can_tell(one.function, s) for s in naive.states)]
     predicates = [rng.choice([*sound, anything]) for _ in range(2)] + [rng.choice(sound or [anything])]
     texts = [rng.choice(sorted({step.rule for row in naive.steps for step, _ in row})) for _ in range(2)]
-    return compare_model(model, predicates, texts, rng, f"random model {seed}", naive)
+    return compare_model(model, predicates, texts, rng, naive)
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("first", range(0, cases(80), 20))
-def test_random_models(first: int) -> None:
-    verdicts = [holds for seed in range(first, first + 20) for holds in compare_random(seed)]
+@batches(20, full=80)
+def test_random_models(seeds: range) -> None:
+    models = st.sampled_from([1, 1, 2]).flatmap(random_models)
+    verdicts = [*chain(*map_examples(compare_random, models, choices(), seeds=seeds))]
     assert len(verdicts) > 40
     assert 0.1 < sum(verdicts) / len(verdicts) < 0.9

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from random import Random
+from functools import partial
 
 import pytest
 
@@ -11,15 +11,16 @@ from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.checking.plain_numbers import Found, Plain, Written
-from tests.random_cases import cases, some
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import cases
 from tests.random_models import RandomModel
 
 TEMPORAL = ("stays", "comes", "comes_again", "settles")
 
 
-def compare(seed: int, engine: str = "explorer") -> Counter[str]:
-    """Ask Conclave and plain Python about the random model with a number; how often each answer was given."""
-    written = Written.at_random(Random(f"numbers {seed}"))
+def compare(written: Written, engine: str = "explorer") -> Counter[str]:
+    """Ask Conclave and plain Python about a random model; how often each answer was given."""
     text = written.as_model()
     model = RandomModel(text, ()).model_class(n=2, crashes=written.crashes)
     try:
@@ -29,7 +30,7 @@ def compare(seed: int, engine: str = "explorer") -> Counter[str]:
     run = run_engine(Request(model, threads=1, is_bounded=True), engine)
     counts: Counter[str] = Counter()
     for verdict in run.verdicts:
-        name, what = verdict.property.replace(" ", "_"), f"{seed}, {engine}: {verdict}\n{text}"
+        name, what = verdict.property.replace(" ", "_"), f"{engine}: {verdict}\n{text}"
         if verdict.outcome is Outcome.UNKNOWN or name == "no_model_error":
             continue
         if written.mail and name not in ("safe", "stays"):
@@ -51,14 +52,14 @@ def compare(seed: int, engine: str = "explorer") -> Counter[str]:
     return counts
 
 
-@pytest.mark.parametrize("first", some(range(0, cases(80), 10), 1))
-def test_explorer(first: int) -> None:
-    total = sum((compare(seed) for seed in range(first, first + 10)), Counter[str]())
+@pytest.mark.soundness
+@batches(10, full=80)
+def test_explorer(seeds: range) -> None:
+    total = sum(map_examples(compare, strategy_of(Written.at_random), seeds=seeds), Counter[str]())
     assert any("HOLDS" in answer for answer in total) and any("VIOLATED" in answer for answer in total)
 
 
 @pytest.mark.middle
 @pytest.mark.parametrize("engine", ["bmc", "induction"])
 def test_other_engines(engine: str) -> None:
-    for seed in range(1, 1 + cases(4)):
-        compare(seed, engine)
+    map_examples(partial(compare, engine=engine), strategy_of(Written.at_random), seeds=range(1, 1 + cases(4)))

@@ -1,9 +1,9 @@
 """Properties of steps and refinements, against what the transitions of small random models say."""
 
 import json
-from random import Random
 
 import pytest
+from hypothesis import given, note
 
 from conclave import (
     Among,
@@ -30,6 +30,8 @@ from conclave.command.main import main
 from conclave.errors import ModelMistake
 from conclave.models.raft import Raft
 from conclave.semantics.results.verdict import Outcome
+from tests.generation.drawing import seeded, strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 SIZE = 6
@@ -66,14 +68,14 @@ def first_forbidden(table, starts, is_allowed):
     return None
 
 
-def random_case(seed):
+def random_case(chance):
     """A model with a property of steps and a refinement, and the lengths of their shortest counterexamples."""
-    chance = Random(seed)
     table = tuple(chance.randrange(-2, SIZE) for _ in range(2 * SIZE))
-    table = (1 + seed % 3, *table[1:])
+    table = (chance.randint(1, 3), *table[1:])
     allowed = tuple(chance.random() < 0.85 for _ in range(SIZE * SIZE))
     image, coarse = tuple(chance.randrange(3) for _ in range(SIZE)), tuple(chance.randrange(3) for _ in range(6))
-    starts = [image[0]] if seed % 5 else [(image[0] + 1) % 3]
+    starts = [(image[0] + 1) % 3] if chance.random() < 0.2 else [image[0]]
+    note(f"{table=}, {allowed=}, {image=}, {coarse=}, {starts=}")
 
     class Checked(walk(table, [0])):
         @step_property
@@ -94,16 +96,17 @@ def random_case(seed):
 
 
 def test_random_models():
-    lengths = []
-    for seed in range(cases(48)):
-        model, expected = random_case(seed)
+    def compare(case):
+        model, expected = case
         run = check(model, engine="explorer")
         assert {name: len(one.trace) for name, one in run.violated.items()} == {
             name: length for name, length in expected.items() if length is not None
         }
         assert all(run.verdict(name).outcome is Outcome.HOLDS for name in expected if expected[name] is None)
-        lengths += expected.values()
-    assert {None, 0, 1, 2} <= set(lengths)
+        return expected.values()
+
+    lengths = map_examples(compare, strategy_of(random_case), seeds=range(cases(48)))
+    assert {None, 0, 1, 2} <= set().union(*lengths)
 
 
 def test_an_image_may_leave_the_only_state_of_the_abstract_model():
@@ -119,11 +122,12 @@ def test_an_image_may_leave_the_only_state_of_the_abstract_model():
 
 @pytest.mark.parametrize("engine", ["bmc", "induction", "simulate"])
 @pytest.mark.sample(1)
-def test_other_engines_agree(engine):
-    for seed in range(4):
-        model, expected = random_case(seed)
-        run = check(model, engine=engine)
-        assert run.violated.keys() == {name for name, length in expected.items() if length is not None}
+@seeded(4)
+@given(strategy_of(random_case))
+def test_other_engines_agree(engine, case):
+    model, expected = case
+    run = check(model, engine=engine)
+    assert run.violated.keys() == {name for name, length in expected.items() if length is not None}
 
 
 class Terms(Raft):

@@ -1,21 +1,20 @@
 """``@reachable`` holds if some run gets there, and shows a shortest one."""
 
 import json
-from random import Random
+from functools import partial
 
 import pytest
+from hypothesis import strategies as st
 
 from conclave import Among, Election, Map, Model, Range, Var, check, explore, reachable, rule, when, within
 from conclave.command.main import main
 from conclave.semantics.results.verdict import Outcome
+from tests.generation.examples import map_examples
 
 SIZE = 7
 
 
-def random_graph(seed):
-    chance = Random(seed)
-    table = tuple(chance.randrange(SIZE - 1) for _ in range(2 * SIZE))
-
+def walk_of(table):
     class Walk(Model):
         x = Var(Range(SIZE), initial=Among([0, 1]))
 
@@ -37,9 +36,8 @@ def random_graph(seed):
     return Walk, distance
 
 
-@pytest.mark.parametrize(("seed", "engine"), [(0, "auto"), (1, "explorer"), (2, "explorer"), (1, "bmc"), (4, "pdr")])
-def test_witnesses_are_shortest_runs(seed, engine):
-    model, distance = random_graph(seed)
+def compare_witnesses(engine, table):
+    model, distance = walk_of(table)
     run = check(model, engine=engine)
     for goal in range(SIZE):
         verdict = run.verdict(f"at {goal}")
@@ -49,6 +47,12 @@ def test_witnesses_are_shortest_runs(seed, engine):
         else:
             assert verdict.trace is None
             assert verdict.outcome is Outcome.VIOLATED or (engine, verdict.outcome) == ("bmc", Outcome.UNKNOWN)
+
+
+@pytest.mark.parametrize(("seeds", "engine"), [([0], "auto"), ([1, 2], "explorer"), ([1], "bmc"), ([4], "pdr")])
+def test_witnesses_are_shortest_runs(seeds, engine):
+    tables = st.tuples(*[st.integers(0, SIZE - 2)] * (2 * SIZE))
+    map_examples(partial(compare_witnesses, engine), tables, seeds=seeds)
 
 
 class Bounded(Model):

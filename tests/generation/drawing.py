@@ -12,6 +12,7 @@ afford. They also depend on the constants in all imported modules, and so on the
 from __future__ import annotations
 
 import sys
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import chain, count
@@ -33,6 +34,13 @@ MOST_DRAWS = 50_000
 """Decisions in one example. Hypothesis's own limit is about a thousand, and it drops longer examples silently."""
 
 
+_MOST_REPEATS = 6
+
+
+class TooManyDraws(BaseException):
+    """No ``Exception``, since Hypothesis would take minutes to shrink such an example."""
+
+
 class DrawnRandom(Random):
     """Each decision is drawn from Hypothesis. It shrinks to the first alternative, and ``random() < p`` to false."""
 
@@ -41,15 +49,28 @@ class DrawnRandom(Random):
         self._data = current_build_context().data  # several times faster than a strategy for each decision
         self._data.max_length = sys.maxsize
         self._draws = 0
+        self._sampled: Counter[tuple[int, int]] | None = None
 
     def _count_draw(self) -> None:
         self._draws += 1
         if self._draws > MOST_DRAWS:
-            raise RuntimeError(f"over {MOST_DRAWS} decisions in one example: does the generator end if all are 0?")
+            raise TooManyDraws(f"over {MOST_DRAWS} decisions in one example: does the generator end if all are 0?")
 
     def _randbelow(self, n: int) -> int:
         self._count_draw()
-        return self._data.draw_integer(0, n - 1)
+        drawn = self._data.draw_integer(0, n - 1)
+        if self._sampled is None:
+            return drawn
+        self._sampled[n, drawn] += 1
+        return (drawn + max(0, self._sampled[n, drawn] - _MOST_REPEATS)) % n
+
+    def sample(self, *arguments: Any, **keywords: Any) -> list[Any]:
+        """``Random.sample`` draws until it gets a new index, so an index that keeps coming gives way to the next."""
+        self._sampled = Counter()
+        try:
+            return super().sample(*arguments, **keywords)
+        finally:
+            self._sampled = None
 
     def getrandbits(self, k: int) -> int:
         return self._randbelow(1 << k)

@@ -10,8 +10,10 @@ Hypothesis shrinks the decisions of a generator. What every model of that genera
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Sequence
-from itertools import count
+from operator import itemgetter
+from time import process_time
 from types import TracebackType
 from typing import Any, TypeVar
 
@@ -25,6 +27,10 @@ from tests.generation.pruning import pruned
 from tests.generation.source import Source
 
 T = TypeVar("T")
+Case = tuple[Any, ...]
+
+SHRINKING_SECONDS = 20
+"""For the decisions behind a model. Each attempt runs the engines, and pruning gains more in the same time."""
 
 
 def batches(default: int, *, middle: int | None = None, full: int = 0) -> pytest.MarkDecorator:
@@ -44,45 +50,60 @@ def choices() -> st.SearchStrategy[int]:
     return st.integers(0, 255)
 
 
+class _ModelComparison:
+    """Remembers the outcome for each model, since most attempts at shrinking do not change the source."""
+
+    def __init__(self, compare: Callable[..., object]) -> None:
+        self._compare = compare
+        self._outcomes: dict[str, tuple[Exception, TracebackType | None] | None] = {}
+        self._end = math.inf
+        self.failed_case: Case = ()
+
+    def __call__(self, case: Case) -> object:
+        shown = repr(case)
+        if not self.failed_case or (shown not in self._outcomes and process_time() < self._end):
+            self._outcomes[shown] = None
+            try:
+                return self._compare(*case)
+            except Exception as failure:
+                self._outcomes[shown] = failure, failure.__traceback__
+                self._end = min(self._end, process_time() + SHRINKING_SECONDS)
+
+        if outcome := self._outcomes.get(shown):
+            self.failed_case = case
+            raise outcome[0].with_traceback(outcome[1])
+        return None
+
+    def pruned_source(self) -> str:
+        made, *others = self.failed_case
+        return pruned(made, lambda smaller: self._compare(smaller, *others)).source
+
+
 def map_examples(compare: Callable[..., T], *strategies: st.SearchStrategy[Any], seeds: Sequence[int]) -> list[T]:
     """The results of ``compare`` on the example of each seed. Seed 0 adds the plainest example, uncounted."""
-    calls = count()
-    results: list[T] = []
-    failures: dict[str, tuple[Exception, TracebackType | None]] = {}
-    passed: set[str] = set()
-    failed_case: tuple[Any, ...] = ()
+    examples = st.tuples(*strategies)
+    skips_plainest = 0 not in seeds
+    if skips_plainest:  # Hypothesis stops after a first example without any decision
+        examples = st.tuples(examples, st.booleans()).map(itemgetter(0))
+
+    compare_model = _ModelComparison(compare)
+    results: list[Any] = []
 
     @seeded(seeds)
-    @given(st.tuples(*strategies))
-    def run(case: tuple[Any, ...]) -> None:
-        nonlocal failed_case
-        if next(calls) == 0 and 0 not in seeds:
-            return
-        if not isinstance(case[0], Source):
+    @given(examples)
+    def run(case: Case) -> None:
+        if skips_plainest and not results:
+            results.append(None)
+        elif isinstance(case[0], Source):
+            results.append(compare_model(case))
+        else:
             results.append(compare(*case))
-            return
-
-        # Most attempts at shrinking change a decision that does not show in the source.
-        shown = repr(case)
-        if failures and shown in passed:
-            return
-        if shown not in failures:
-            try:
-                results.append(compare(*case))
-                passed.add(shown)
-                return
-            except Exception as failure:
-                failures[shown] = failure, failure.__traceback__
-        failed_case = case
-        known, traceback = failures[shown]
-        raise known.with_traceback(traceback)  # or it would grow each time
 
     try:
         run()
     except Exception as failure:
-        if failed_case:
-            made, *others = failed_case
-            smallest = pruned(made, lambda smaller: compare(smaller, *others))
-            failure.add_note(f"Without the statements that the failure does not need:\n{smallest.source}")
+        if compare_model.failed_case:
+            failure.add_note(f"Without the statements that the failure does not need:\n{compare_model.pruned_source()}")
         raise
-    return results[1:] if 0 in seeds else results
+    assert len(results) == 1 + len(seeds), "Hypothesis has dropped examples"
+    return results[1:]

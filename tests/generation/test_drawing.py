@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 
 from conclave.semantics.interpreter.interpreter import Interpreter
-from tests.generation.drawing import seeded, strategy_of
+from tests.generation.drawing import TooManyDraws, randoms, seeded, strategy_of
 from tests.generation.examples import map_examples
 from tests.random_models import RandomModel
 
@@ -55,14 +55,24 @@ def test_a_long_example_is_not_dropped() -> None:
     assert map_examples(sum, strategy_of(numbers), seeds=[7, 3]) == [sum(numbers(Random(seed))) for seed in (7, 3)]
 
 
+def test_a_comparison_that_decides_as_it_goes_gets_every_seed() -> None:
+    assert len(set(map_examples(lambda random: random.random(), randoms(), seeds=[1, 2]))) == 2
+
+
 def test_a_generator_that_never_ends_fails(monkeypatch: pytest.MonkeyPatch) -> None:
     def tosses(random: Random) -> None:
         while random.randrange(2) == 0:
             pass
 
     monkeypatch.setattr("tests.generation.drawing.MOST_DRAWS", 100)
-    with pytest.raises(RuntimeError, match="does the generator end"):
+    with pytest.raises(TooManyDraws, match="does the generator end"):
         map_examples(print, strategy_of(tosses), seeds=[0])
+
+
+def test_the_plainest_sample_of_many_is_the_first_few() -> None:
+    drawn = []
+    map_examples(drawn.append, strategy_of(lambda random: random.sample(range(99), 3)), seeds=[0])
+    assert drawn == [[0, 1, 2], Random(0).sample(range(99), 3)]
 
 
 COUNTING = """

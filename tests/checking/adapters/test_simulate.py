@@ -31,9 +31,10 @@ from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from tests.engines.smt.sample_models import Handing
 from tests.examples.coin import Counter, Greedy
+from tests.generation.examples import map_examples
 from tests.models.caught import CAUGHT, Catch
 from tests.random_cases import cases, some
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 
 MEMORY = 256 << 20
 HOUR = 3600
@@ -91,22 +92,25 @@ def test_mutants_are_caught(catch: Catch) -> None:
     assert run.verdict(catch.violates).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.parametrize("seed", range(cases(12)))
-def test_random_models(seed: int) -> None:
-    model = model_of(seed).model()
+def is_compared(made: RandomModel) -> bool:
+    model = made.model()
     names = [NO_MODEL_ERROR.name, *(one.name for one in invariants_of(model))]
     try:
         run = simulated(model, *names, runs=100, steps=30)
     except ModelMistake:
-        pytest.skip("the model is outside of the language")
+        return False
     explored = run_engine(Request(model, "model", names, MEMORY, max_states=200_000))
     refuted = [verdict for verdict in run.verdicts if verdict.outcome is not Outcome.UNKNOWN]
     pairs = [(verdict, explored.verdict(verdict.property)) for verdict in refuted]
     decided = [(found, real) for found, real in pairs if real.outcome is not Outcome.UNKNOWN]
-    if not decided:
-        pytest.skip("no property is decided by both engines")
     for found, real in decided:
         assert found.outcome is real.outcome
+    return bool(decided)
+
+
+@pytest.mark.soundness
+def test_random_models() -> None:
+    assert any(map_examples(is_compared, random_models(), seeds=range(cases(12))))
 
 
 def still_refutes(trace: Trace, without: int, prop: str) -> bool:

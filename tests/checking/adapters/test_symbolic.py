@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from itertools import chain
 from random import Random
 
 import pytest
@@ -31,6 +32,8 @@ from conclave.specs import election
 from tests.checking.fair_models import MODELS, renamed, with_random_fairness
 from tests.engines.liveness.generate import common_formula, random_formula
 from tests.examples.coin import Counter, Greedy
+from tests.generation.drawing import randoms
+from tests.generation.examples import map_examples
 from tests.random_cases import cases, some
 
 
@@ -93,10 +96,9 @@ BEYOND = 4
 """So deep is searched where there is nothing to find."""
 
 
-def compare(name: str, seed: int) -> list[Outcome]:
+def compare(name: str, rng: Random) -> list[Outcome]:
     """Look for violations of random formulas in two ways; what bounded search says."""
     make, predicates, texts = MODELS[name]
-    rng = Random(f"lassos of {name} {seed}")
     model = with_random_fairness(make(), rng)
     runs = RunGraph(explore(Request(model, memory=MEMORY, threads=1), ()))
     engines = SymbolicEngines(compile_model(model, []))
@@ -115,7 +117,7 @@ def compare(name: str, seed: int) -> list[Outcome]:
             if depth > LONGEST:
                 continue
         found = engines.find_lasso(claim, partial(matches_step_name, model), Effort(depth=depth))
-        title = f"{name}, seed {seed}: {claim}, {[rule.fairness for rule in model.rules]}"
+        title = f"{name}: {claim}, {[rule.fairness for rule in model.rules]}"
         if expected.holds:
             assert found.outcome is not Outcome.VIOLATED, title
         else:
@@ -129,8 +131,8 @@ def compare(name: str, seed: int) -> list[Outcome]:
 @pytest.mark.parametrize("name", some([*MODELS], 4))
 @pytest.mark.sample(1)
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
-    outcomes = [outcome for seed in range(cases(3)) for outcome in compare(name, seed)]
-    assert Outcome.VIOLATED in outcomes
+    outcomes = map_examples(partial(compare, name), randoms(), seeds=range(1, 1 + cases(3)))
+    assert Outcome.VIOLATED in chain(*outcomes)
 
 
 ELECTIONS: dict[str, tuple[Model, int]] = {

@@ -23,9 +23,10 @@ from conclave.language.model import Model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.requests.request import Request
 from tests.generation.counters import with_counters
+from tests.generation.examples import batches, choices, map_examples
 from tests.generation.timeouts import Ring, rings
 from tests.random_cases import cases, large, some
-from tests.random_models import RandomModel, model_of
+from tests.random_models import RandomModel, random_models
 
 STORAGE = {"seconds", "memory", "bits", "new", "initial", "reason"}
 """Keys of the JSON that depend on how states are stored, as does the choice among runs of one length."""
@@ -100,11 +101,30 @@ def test_a_line_that_no_step_runs_is_named(tmp_path: Path, statement: str) -> No
     assert statement in [lines[part["first"] - 1].strip() for part in result["unreached"]]
 
 
-@pytest.mark.parametrize("seed", [*range(cases(24)), *map(large, range(24, 48))])
-@pytest.mark.sample(4)
-def test_random_models(seed: int) -> None:
-    random = model_of(seed + 1, size=1)
-    compare((random if seed % 2 else with_counters(random, seed + 1)).model)
+@pytest.mark.parametrize("has_counters", [False, True])
+@batches(3, full=24)
+def test_random_models(has_counters: bool, seeds: range) -> None:
+    models = st.builds(with_counters, random_models(1), choices()) if has_counters else random_models(1)
+    map_examples(lambda made: compare(made.model), models, seeds=[2 * seed + 2 - has_counters for seed in seeds])
+
+
+RAISING = """
+from conclave import *
+class M(Model):
+    x = Var(Range(4))
+    @invariant
+    def p(self):
+        share = 2 // self.x
+        if self.x < 3:
+            return share > 0
+        else:
+            return False
+"""
+
+
+@pytest.mark.xfail(strict=True, reason="only the compiled tier names unreached lines of an invariant that raises")
+def test_an_invariant_that_raises_gets_the_same_notes() -> None:
+    compare(RandomModel(RAISING, ()).model, must_table=True)
 
 
 @pytest.mark.soundness

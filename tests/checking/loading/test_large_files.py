@@ -5,12 +5,14 @@ from pathlib import Path
 from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading import sibling_modules
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.loading.large_files import without_tables
+from tests.generation.drawing import seeded, strategy_of
 
 MODEL = """from conclave import *
 TABLE = {table}; LAST = "é"
@@ -27,20 +29,19 @@ class M(Model):
 """
 
 
-def source(seed: int) -> str:
-    random = Random(seed)
+def source(random: Random) -> str:
     shape, item = random.choice([("[{}]", "{1}"), ("({})", "{1}"), ("{{{}}}", "{0}: {1}")])
     items = (item.format(k, 1000 + k) + random.choice([", ", ",\n", ", # ü]\n  "]) for k in range(500))
     return MODEL.format(table=shape.format("".join(items)))
 
 
-@pytest.mark.parametrize("seed", range(6))
-def test_all_else_keeps_its_position(seed: int) -> None:
+@seeded(6)
+@given(strategy_of(source))
+def test_all_else_keeps_its_position(text: str) -> None:
     def positions(text: str) -> list[tuple[int, ...]]:
         nodes = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.stmt)]
         return [(node.lineno, node.col_offset, node.end_lineno, node.end_col_offset) for node in nodes]
 
-    text = source(seed)
     assert "1234" not in without_tables(text)
     assert positions(without_tables(text)) == positions(text)
 

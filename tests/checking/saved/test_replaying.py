@@ -3,10 +3,10 @@
 import json
 from itertools import product
 from pathlib import Path
-from random import Random
 from runpy import run_path
 
 import pytest
+from hypothesis import note
 
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -18,7 +18,9 @@ from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
-from tests.random_cases import cases, large, middle
+from tests.generation.drawing import randoms
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import large, middle
 
 EXAMPLES = Path(__file__).parents[3] / "examples"
 
@@ -94,10 +96,8 @@ EDGE = """
 """
 
 
-@pytest.mark.parametrize("seed", range(cases(12)))
-@pytest.mark.sample(1)
-def test_a_replay_never_contradicts_the_explorer(seed, tmp_path):
-    random = Random(seed)
+def replay_in_edited_versions(random, tmp_path):
+    """Whether any version of a random graph has a run to save."""
 
     def edge(k):
         return EDGE.format(random.choice(["weak", "strong", None]), k, k % 3, random.randrange(4))
@@ -106,18 +106,27 @@ def test_a_replay_never_contradicts_the_explorer(seed, tmp_path):
     versions = []
     for _ in range(4):
         head = GRAPH.format(home=random.randrange(4), bad=random.randrange(1, 4))
+        note(head + "".join(edges))
         result = run_engine(Request(draft(tmp_path, head + "".join(edges)), threads=1))
         versions.append((result, list(saved_runs(result, tmp_path))))
         k = random.randrange(5)
         edges[k] = edge(k)
 
-    assert any(runs for _, runs in versions)
     for (old, runs), (new, _) in product(versions, repeat=2):
         for saved in runs:
             if replay_saved(new.model, saved).verdict is None:
                 assert old is not new
             else:
                 assert new.verdict(saved.property).outcome is Outcome.VIOLATED
+    return any(runs for _, runs in versions)
+
+
+@batches(1, middle=3, full=12)
+def test_a_replay_never_contradicts_the_explorer(seeds, tmp_path_factory):
+    def compare(random):
+        return replay_in_edited_versions(random, tmp_path_factory.mktemp("versions"))
+
+    assert all(map_examples(compare, randoms(), seeds=seeds))
 
 
 @pytest.mark.sample(1)

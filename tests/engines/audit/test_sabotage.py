@@ -5,13 +5,15 @@ import pytest
 from conclave.checking.run_engine import run_engine
 from conclave.engines.audit import by_coverage, random_runs
 from conclave.engines.audit.discrepancy import AuditError
+from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native import expressions
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.transitions.expr import Op
 from tests.engines.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
-from tests.random_cases import cases, some
-from tests.random_models import model_of
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import some
+from tests.random_models import random_models
 
 
 @pytest.fixture
@@ -89,12 +91,11 @@ def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs
     assert "Python:       False" in error_of(model_with(2, predicate=OF_PREDICATES[0].line), ["fine"], engine)
 
 
-@pytest.mark.parametrize("seed", range(cases(40)))
-@pytest.mark.sample(2)
-def test_random_runs_of_a_random_model_raise_no_false_alarm(seed, long_runs):
-    from conclave.semantics.compiler.compile import compile_model
+@batches(2, middle=10, full=40)
+def test_random_runs_of_a_random_model_raise_no_false_alarm(seeds, long_runs):
+    def confirm(made):
+        audit = random_runs.RandomRunAudit(compile_model(made.model(), []), [])
+        audit.confirm([], 0)
+        assert audit._contradictions.keys() <= {"no model error"}
 
-    model = model_of(seed).model()
-    audit = random_runs.RandomRunAudit(compile_model(model, []), [])
-    audit.confirm([], 0)
-    assert audit._contradictions.keys() <= {"no model error"}
+    map_examples(confirm, random_models(), seeds=seeds)

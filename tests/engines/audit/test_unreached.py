@@ -3,15 +3,15 @@
 import json
 import sys
 import textwrap
-from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave import check
 from conclave.command.as_json import run_as_dict
 from conclave.command.reports.run_page import run_report
 from conclave.semantics.interpreter.interpreter import Interpreter
-from tests.random_cases import some
+from tests.generation.drawing import seeded, strategy_of
 
 pytestmark = pytest.mark.quick
 
@@ -121,11 +121,13 @@ def random_block(random, depth, indent):
 
 
 @pytest.mark.filterwarnings("ignore:the model has only one state")
-@pytest.mark.parametrize("seed", some(range(25), 8))
-def test_the_lines_are_those_that_python_never_runs(tmp_path, seed):
+@seeded(8, full=25)
+@given(strategy_of(random_block, 3, " " * 8))
+def test_the_lines_are_those_that_python_never_runs(tmp_path_factory, block):
+    tmp_path = tmp_path_factory.mktemp("model")
     head = "class Random(Model):\n    x = Var(Range(4))\n    y = Var(Range(4))\n"
     head += "    @rule(k=Range(2))\n    def go(self, k):"
-    run, named, _ = checked(tmp_path, "\n".join([head, *random_block(Random(seed), 3, " " * 8)]))
+    run, named, _ = checked(tmp_path, "\n".join([head, *block]))
     ran = set()
 
     def trace(frame, event, argument):

@@ -8,17 +8,17 @@ from itertools import pairwise
 from typing import Any
 
 import numpy as np
-import pytest
+from hypothesis import given, note
 
 from conclave.engines.counterexamples.minimization import simplest_path
 from conclave.engines.liveness.graph.csr import Graph
+from tests.generation.drawing import randoms, seeded, strategy_of
 from tests.random_cases import cases
 
 LABELS, ACTORS = 8, 3
 
 
-def random_graph(seed: int) -> tuple[Graph, Any, Any, Any]:
-    chance = random.Random(seed)
+def random_graph(chance: random.Random) -> tuple[Graph, Any, Any, Any]:
     states = chance.randint(1, 12)
     rows = [sorted({(chance.randrange(LABELS), chance.randrange(states)) for _ in range(chance.randint(0, 3))})
             for _ in range(states)]  # fmt: skip
@@ -52,10 +52,10 @@ def costs_of(run: Sequence[tuple[int, int]], fault: Any, actor: Any) -> tuple[in
     return sum(bool(fault[label]) for label, _ in run), switches
 
 
-@pytest.mark.parametrize("seed", range(cases(300)))
-@pytest.mark.sample(10)
-def test_no_shortest_path_is_simpler(seed: int) -> None:
-    graph, wanted, fault, actor = random_graph(seed)
+@seeded(cases(300))
+@given(strategy_of(random_graph))
+def test_no_shortest_path_is_simpler(case: tuple[Graph, Any, Any, Any]) -> None:
+    graph, wanted, fault, actor = case
     way = simplest_path(graph, wanted, fault, actor)
     for length in range(13):
         costs = [
@@ -89,15 +89,16 @@ def test_faults_outweigh_context_switches() -> None:
     assert way.steps == ((2, 2), (3, 3))
 
 
-@pytest.mark.parametrize("seed", range(10))
-def test_numbers_of_states_make_no_difference(seed: int) -> None:
+@seeded(10)
+@given(randoms())
+def test_numbers_of_states_make_no_difference(chance: random.Random) -> None:
     """Threads number states, and list steps, as they find them: the run that is told is the same."""
-    chance = random.Random(seed)
     width = 6
     edges: dict[int, dict[int, int]] = {}
     for state in range(3 * width):
         first = (state // width + 1) * width
         edges[state] = {label: first + chance.randrange(width) for label in range(3)}
+    note(f"{edges=}")
     states = 4 * width
     told = []
     for _ in range(5):

@@ -5,11 +5,13 @@ from random import Random
 
 import numpy as np
 import pytest
+from hypothesis import given, note
 
 from conclave.engines.every_n.guessing.clauses import HittingSets, SampledRows
 from conclave.engines.every_n.invariants.proof import ProofGap
 from conclave.engines.every_n.prover import InvariantProver
 from conclave.specs.election import uniqueness
+from tests.generation.drawing import randoms, seeded
 from tests.random_cases import cases, large
 from tests.random_models import RandomModel
 
@@ -64,11 +66,12 @@ class M(Election):
 """
 
 
-@pytest.mark.parametrize("seed", range(cases(200)))
-def test_all_minimal_clauses_of_a_cost_are_found_and_hold(seed: int) -> None:
-    random = Random(seed)
+@seeded(cases(200))
+@given(randoms())
+def test_all_minimal_clauses_of_a_cost_are_found_and_hold(random: Random) -> None:
     row, *seen = random.sample([*product((False, True), repeat=ATOMS)], random.randint(3, 30))
     costs = {atom: random.randint(1, 3) for atom in random.sample(range(ATOMS), 5)}
+    note(f"{row=}, {seen=}, {costs=}")
     samples = SampledRows(ATOMS)
     samples.add(np.array(seen[: len(seen) // 2 + 1]).T)
     samples.add(np.array(seen[len(seen) // 2 :]).T)

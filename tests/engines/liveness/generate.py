@@ -1,15 +1,17 @@
-"""Random small graphs, fairness and formulas; the same seed gives the same case."""
+"""Random small graphs, fairness and formulas."""
 
 from __future__ import annotations
 
 from random import Random
 
 import numpy as np
+from hypothesis import strategies as st
 
 from conclave.engines.liveness.graph.csr import Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.language.formulas import formula as f
 from conclave.language.rules import Fairness
+from tests.generation.drawing import strategy_of
 
 from .oracle import Case
 
@@ -43,12 +45,16 @@ def random_case(rng: Random, fair: bool = True) -> Case:
     return Case(edges, initial, atoms, steps, group, [rng.random() < bias for _ in range(groups)])
 
 
+def graphs(fair: bool = True) -> st.SearchStrategy[Case]:
+    return strategy_of(random_case, fair)
+
+
 def random_formula(rng: Random, temporal: int, steps: bool = True, narrow: bool = False) -> f.Formula:
     """A formula of linear time with at most so many temporal operators.
 
     narrow: over two predicates alone, so that parts are often alike.
     """
-    kind = rng.random()
+    kind = 1 - rng.random()  # shrinks to a state formula
     if temporal == 0 or kind < (0.05 if narrow else 0.12):
         return f.Atom(rng.choice("pq")) if narrow else random_state_formula(rng, steps)
     if kind < (0.4 if narrow else 0.7):
@@ -60,6 +66,11 @@ def random_formula(rng: Random, temporal: int, steps: bool = True, narrow: bool 
     rest = max(temporal - spent, 0)
     left = min(left, rest)
     return operator(random_formula(rng, left, steps, narrow), random_formula(rng, rest - left, steps, narrow))
+
+
+def formulas(least: int, most: int, narrow: bool = False) -> st.SearchStrategy[f.Formula]:
+    """Formulas of linear time, whose limit on temporal operators is in this range."""
+    return strategy_of(lambda rng: random_formula(rng, rng.randint(least, most), narrow=narrow))
 
 
 def random_state_formula(rng: Random, steps: bool) -> f.Formula:
@@ -107,6 +118,11 @@ def branching_formula(rng: Random, depth: int) -> f.Formula:
     unary = rng.choice([f.EX, f.EF, f.EG, f.AX, f.AF, f.AG, f.recoverable, f.Not])
     binary = rng.choice([f.EU, f.AU, f.And, f.Or, f.Implies])
     return unary(one) if rng.random() < 0.6 else binary(one, two)
+
+
+def branching_formulas(depth: int) -> st.SearchStrategy[f.Formula]:
+    """Formulas of branching time, up to this depth."""
+    return strategy_of(lambda rng: branching_formula(rng, rng.randint(1, depth)))
 
 
 def graph_of(case: Case) -> Graph:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from random import Random
-
 import pytest
 
 from conclave.base.errors import UsageError
@@ -11,11 +9,24 @@ from conclave.engines.liveness import ctl, decide
 from conclave.engines.liveness.ctl import CtlChecker
 from conclave.engines.liveness.graph.csr import Graph
 from conclave.engines.liveness.graph.valuation import Valuation
-from conclave.language.formulas.formula import AF, AG, EF, EG, EX, CtlFormula, atom, eventually, recoverable, step
+from conclave.language.formulas.formula import (
+    AF,
+    AG,
+    EF,
+    EG,
+    EX,
+    CtlFormula,
+    Formula,
+    atom,
+    eventually,
+    recoverable,
+    step,
+)
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 from . import oracle
-from .generate import arrays, branching_formula, graph_of, random_case
+from .generate import arrays, branching_formulas, graph_of, graphs
 
 pytestmark = pytest.mark.quick
 
@@ -23,15 +34,12 @@ EXAMPLES = cases(2000)
 """Random cases."""
 
 
-def compare_branching(seed: int) -> bool:
+def compare_branching(case: oracle.Case, claim: Formula) -> bool:
     """Decide one random case twice; returns whether the formula holds."""
-    rng = Random(f"branching {seed}")
-    case = random_case(rng, fair=False)
-    claim = branching_formula(rng, rng.randint(1, 3))
     expected = oracle.branching(case, claim)
     graph, atoms = graph_of(case), arrays(case.atoms)
     found = CtlChecker(graph, Valuation(atoms, {})).states(claim)
-    assert set(found.nonzero()[0].tolist()) == expected, f"seed {seed}: {claim}"
+    assert set(found.nonzero()[0].tolist()) == expected
     if not any(isinstance(part, CtlFormula) for part in claim.walk()):
         return True
     result = decide.check(graph, claim, atoms)
@@ -51,12 +59,12 @@ def test_with_and_without_reversed_transitions(monkeypatch: pytest.MonkeyPatch) 
     """What leads to a goal is found in passes, or by transitions that are reversed, or first so and then so."""
     for passes in (0, 1):
         monkeypatch.setattr(ctl, "MAX_SWEEPS", passes)
-        for seed in range(EXAMPLES // 4):
-            compare_branching(seed)
+        map_examples(compare_branching, graphs(fair=False), branching_formulas(3), seeds=range(EXAMPLES // 4))
 
 
+@pytest.mark.soundness
 def test_ctl() -> None:
-    verdicts = [compare_branching(seed) for seed in range(EXAMPLES)]
+    verdicts = map_examples(compare_branching, graphs(fair=False), branching_formulas(3), seeds=range(EXAMPLES))
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85
 
 

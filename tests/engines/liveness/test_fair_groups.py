@@ -29,6 +29,8 @@ from conclave import (
 )
 from conclave.errors import ModelMistake
 from conclave.semantics.results.verdict import Outcome
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 VALUES, NODES, CHOICES = 4, 2, 2
@@ -37,9 +39,8 @@ SEEDS = (5, 16)
 SHAPES = {"<>": eventually, "[]<>": always_eventually, "<>[]": eventually_always}
 
 
-def random_table(seed):
+def random_table(chance):
     """For each of two rules, node, choice and value of x: the next value, or -1 if the step is not enabled."""
-    chance = Random(seed)
     cells = 2 * NODES * CHOICES * VALUES
     return tuple(chance.randrange(VALUES) if chance.random() < 0.4 else -1 for _ in range(cells))
 
@@ -124,7 +125,7 @@ def by_spin(table, directory):
 @pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="SPIN is not installed")
 @pytest.mark.parametrize("seed", [*SEEDS, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(100, 120))])
 def test_weak_fairness_per_node_is_that_of_spin(seed, tmp_path):
-    table = random_table(seed)
+    table = random_table(Random(seed))
     expected = by_spin(table, tmp_path)
     assert holding(system(table, "weak per node")) == expected
     assert seed not in SEEDS or holding(system(table, "weak")) != expected
@@ -143,15 +144,18 @@ KEYS = {
 @pytest.mark.parametrize("per", KEYS)
 def test_a_group_is_equivalent_to_its_ltl_premise(kind, per):
     groups = [[one for one in STEPS if KEYS[per](one) == key] for key in dict.fromkeys(map(KEYS[per], STEPS))]
-    for seed in range(cases(4) // 2):
-        table = random_table(f"{seed} {kind} {per}")
+
+    def compare(table):
         assert holding(system(table, kind + per)) == holding(system(table, kind, groups))
+
+    first = 1 + 2 * [*KEYS].index(per)  # other tables for each way of grouping
+    map_examples(compare, strategy_of(random_table), seeds=range(first, first + (cases(4) + 1) // 2))
 
 
 @pytest.mark.middle
 @pytest.mark.parametrize("fair", ["weak per node", pytest.param("strong per rule", marks=pytest.mark.full)])
 def test_bounded_search_finds_the_same_lassos(fair):
-    model = system(random_table(SEEDS[0]), fair)
+    model = system(random_table(Random(SEEDS[0])), fair)
     assert check(model, engine="bmc", options={"depth": 4}).violated.keys() == check(model).violated.keys()
 
 

@@ -13,6 +13,10 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
+from hypothesis import strategies as st
+
+from tests.generation.drawing import strategy_of
+
 DISABLED = -1
 BEYOND = -2
 """A bound cuts off the step."""
@@ -128,16 +132,26 @@ class TableElection:
         return state != SINK and self.electable[state.phase]
 
 
-def random_election(seed: int) -> TableElection:
-    """Return an election of which a property fails in some fair run, but only by loops with random choices."""
-    rng = Random(seed)
-    name = ("termination", "recovery")[seed % 2]
+def elections() -> st.SearchStrategy[TableElection]:
+    return strategy_of(_any_election)
+
+
+def tricky_seeds(numbers: range) -> list[int]:
+    """For each number, the seed of an election that fails in some fair run, but only by loops with random choices.
+
+    These are rare, so they are picked beforehand. A failure may shrink to any election.
+    """
+    return [_tricky_seed(10_000 * (k + 1), ("termination", "recovery")[k % 2]) for k in numbers]
+
+
+def _tricky_seed(seed: int, name: str) -> int:
     while True:
-        election = _any_election(rng)
+        seed += 1
+        election = _any_election(Random(seed))
         if sum("strong" in (rule.fairness or "") for rule in election.rules) > 1:
             continue  # Storm's automata grow exponentially with the strong constraints.
         if _fails(election, name, _with_chosen_outcomes) and not _fails(election, name, _without_chance):
-            return election
+            return seed
 
 
 def _with_chosen_outcomes(choices: list[Choice]) -> list[Choice]:

@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from hypothesis import note
 
 from conclave import (
     Bool,
@@ -30,8 +31,14 @@ from conclave.command.main import main
 from conclave.errors import ModelMistake
 from conclave.models.randomized import Randomized
 from conclave.semantics.results.verdict import Outcome
-from tests.engines.probability.random_elections import fails_by_enumeration, fails_by_storm, random_election
-from tests.random_cases import cases
+from tests.engines.probability.random_elections import (
+    TableElection,
+    elections,
+    fails_by_enumeration,
+    fails_by_storm,
+    tricky_seeds,
+)
+from tests.generation.examples import batches, map_examples
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")
 
@@ -99,40 +106,50 @@ class AlmostSure(Randomized):
     claims = with_probability_1("termination")
 
 
-def outcomes_of(seed: int, folder: Path, engine: str = "explorer", **options: object) -> dict[str, Outcome]:
-    election = random_election(seed)
-    file = folder / f"table_{seed}.py"
+def outcomes_of(
+    election: TableElection, folder: Path, engine: str = "explorer", **options: object
+) -> dict[str, Outcome]:
+    note(election.source())
+    file = folder / f"table_{abs(hash(election.source()))}.py"
     file.write_text(election.source())
     result = check(str(file), n=2, crashes=election.crashes, engine=engine, bounded=True, options=options)
     return {verdict.property: verdict.outcome for verdict in result.verdicts if verdict.is_almost_sure}
 
 
-@pytest.mark.parametrize("seed", range(cases(240)))
-@pytest.mark.sample(8)
-def test_random_elections_against_enumeration(seed: int, tmp_path: Path) -> None:
-    outcomes = outcomes_of(seed, tmp_path)
-    assert outcomes.keys() == {"termination", "recovery"}
-    for name, outcome in outcomes.items():
-        assert (outcome is Outcome.VIOLATED) == fails_by_enumeration(random_election(seed), name), name
+@pytest.mark.soundness
+@batches(8, middle=60, full=240)
+def test_random_elections_against_enumeration(seeds: range, tmp_path: Path) -> None:
+    def compare(election: TableElection) -> None:
+        outcomes = outcomes_of(election, tmp_path)
+        assert outcomes.keys() == {"termination", "recovery"}
+        for name, outcome in outcomes.items():
+            assert (outcome is Outcome.VIOLATED) == fails_by_enumeration(election, name), name
+
+    map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 
 
-@pytest.mark.parametrize("seed", range(cases(120)))
-@pytest.mark.sample(4)
-def test_random_elections_against_storm(seed: int, tmp_path: Path) -> None:
+@batches(4, middle=30, full=120)
+def test_random_elections_against_storm(seeds: range, tmp_path: Path) -> None:
     pytest.importorskip("stormpy", "2")
-    for name, outcome in outcomes_of(seed, tmp_path).items():
-        assert (outcome is Outcome.VIOLATED) == fails_by_storm(random_election(seed), name, tmp_path), name
+
+    def compare(election: TableElection) -> None:
+        for name, outcome in outcomes_of(election, tmp_path).items():
+            assert (outcome is Outcome.VIOLATED) == fails_by_storm(election, name, tmp_path), name
+
+    map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 
 
-@pytest.mark.parametrize("seed", range(cases(24)))
 @pytest.mark.parametrize(
     ("engine", "options"), [("simulate", {"runs": 30}), ("bmc", {"depth": 6}), ("bdd", {}), ("por", {})]
 )
-@pytest.mark.sample(4)
-def test_other_engines_are_right_or_say_unknown(engine: str, options: dict, seed: int, tmp_path: Path) -> None:
-    for name, outcome in outcomes_of(seed, tmp_path, engine, **options).items():
-        expected = Outcome.VIOLATED if fails_by_enumeration(random_election(seed), name) else Outcome.HOLDS
-        assert outcome in (expected, Outcome.UNKNOWN), name
+@batches(1, middle=6, full=24)
+def test_other_engines_are_right_or_say_unknown(engine: str, options: dict, seeds: range, tmp_path: Path) -> None:
+    def compare(election: TableElection) -> None:
+        for name, outcome in outcomes_of(election, tmp_path, engine, **options).items():
+            expected = Outcome.VIOLATED if fails_by_enumeration(election, name) else Outcome.HOLDS
+            assert outcome in (expected, Outcome.UNKNOWN), name
+
+    map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 
 
 def test_the_verdict_says_with_probability_1(capsys: pytest.CaptureFixture[str]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from random import Random
 
 import pytest
+from hypothesis import given, note
 
 from conclave import check
 from conclave.checking.verdicts.temporal import decide
@@ -17,6 +18,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.probabilistic_results import Value
 from tests.checking.fair_models import MODELS, with_random_fairness
 from tests.engines.liveness.ltl.test_growing_counters import InOrder
+from tests.generation.drawing import randoms, seeded
 from tests.random_cases import cases, some
 
 pytestmark = pytest.mark.quick
@@ -24,20 +26,22 @@ pytestmark = pytest.mark.quick
 
 @pytest.mark.parametrize("name", some([*MODELS], 6))
 @pytest.mark.sample(2)
-def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
+@seeded(cases(8))
+@given(randoms())
+def test_a_goal_of_all_fair_runs_has_probability_one(name: str, rng: Random) -> None:
     make, predicates, _ = MODELS[name]
-    for seed in range(cases(8)):
-        model = with_random_fairness(make(), Random(f"{name} {seed}"))
-        runs = RunGraph(explore(Request(model, threads=1)))
-        for predicate in predicates:
-            goal = Atom("goal", predicate)
-            runs.evaluate([goal])
-            holds = runs.values(goal).holds
-            prospect = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, holds)
-            always = decide(runs, eventually(goal)).holds
-            assert (prospect.probability()[0] == Value.exactly(1)) == always or (
-                prospect.mdp.is_probabilistic and not always
-            )
+    model = with_random_fairness(make(), rng)
+    note(f"fairness: {[rule.fairness for rule in model.rules]}")
+    runs = RunGraph(explore(Request(model, threads=1)))
+    for predicate in predicates:
+        goal = Atom("goal", predicate)
+        runs.evaluate([goal])
+        holds = runs.values(goal).holds
+        prospect = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, holds)
+        always = decide(runs, eventually(goal)).holds
+        assert (prospect.probability()[0] == Value.exactly(1)) == always or (
+            prospect.mdp.is_probabilistic and not always
+        )
 
 
 def test_messages_whose_numbers_grow_may_always_come_in_order() -> None:

@@ -8,6 +8,7 @@ from math import lcm
 from unittest.mock import patch
 
 import numpy as np
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -88,6 +89,7 @@ def tossed_up(choices: Sequence[Choice]) -> Choice:
     return Choice(-1, tuple(b for one in choices for b in one.branches for _ in range(common // len(one.branches))))
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(600))
 @given(tables())
 def test_against_a_list_of_all_schedulers(table: Table) -> None:

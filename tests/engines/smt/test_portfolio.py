@@ -22,45 +22,52 @@ from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.replay import replay
 from tests.engines.smt.breadth_first import explore, verdict
 from tests.engines.smt.test_random_models import questions
+from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases
-from tests.random_models import model_of
+from tests.random_models import random_models
 
 
-def small_systems(seeds):
-    for seed in seeds:
-        made = model_of(seed, 1)
-        try:
-            system = compile_model(made.model(), made.predicates)
-            if system.initial_is_enumerable and system.labels <= 40:
-                yield seed, system, explore(system, 200)
-        except (ModelMistake, ValueError):
-            continue
+def small_system(made):
+    """The system and its reachable states, unless it is invalid or too large."""
+    try:
+        system = compile_model(made.model(), made.predicates)
+        if system.initial_is_enumerable and system.labels <= 40:
+            return system, explore(system, 200)
+    except (ModelMistake, ValueError):
+        pass
+    return None, None
 
 
 def test_each_method_alone_agrees_with_breadth_first_search():
     """The other questions about a model are offered as lemmas, and most of them are false."""
     seen = Counter()
-    for seed, system, reached in small_systems(range(cases(24))):
-        engines, asked = SymbolicEngines(system), questions(system, reached, random.Random(seed))
+
+    def compare(made, choice):
+        system, reached = small_system(made)
+        if system is None:
+            return
+        engines, asked = SymbolicEngines(system), questions(system, reached, random.Random(choice))
         for predicate, scope in asked:
             outcome, length = verdict(system, reached, predicate, scope)
             goal = engines.goal(predicate, scope)
             spacer = Spacer(goal, Limits())
             proof = spacer.prove(200_000)
-            assert not (spacer.is_refuted if outcome is Outcome.HOLDS else proof), seed
+            assert not (spacer.is_refuted if outcome is Outcome.HOLDS else proof)
             if proof is not None and proof.invariant and seen["certificates"] < cases(2):
                 text = certificate(goal, proof.invariant, CertificateSubject("model", (), "property"))
-                assert verify(text, goal, Limits()).accepted, seed
+                assert verify(text, goal, Limits()).accepted
                 seen["certificates"] += 1
             found = KInduction(goal, Limits(), [one for one, _ in asked]).prove(4, 1000)
             if found is None:
                 continue
-            assert (found.outcome is Outcome.HOLDS) == (outcome is Outcome.HOLDS), seed
+            assert (found.outcome is Outcome.HOLDS) == (outcome is Outcome.HOLDS)
             seen[found.outcome is Outcome.HOLDS] += 1
             if found.invariant is not None:
                 verify_inductive(goal, found.invariant, Limits())
             if found.outcome is outcome is Outcome.VIOLATED:
-                assert len(replay(system.model, found.initial, found.steps)) == length, seed
+                assert len(replay(system.model, found.initial, found.steps)) == length
+
+    map_examples(compare, random_models(1), choices(), seeds=range(cases(24)))
     assert seen[True] and seen[False] and seen["certificates"]
 
 
@@ -150,12 +157,18 @@ def test_an_invariant_of_spacer_has_only_operators_of_the_standard():
 
 def test_spacer_returns_nothing_when_its_budget_is_spent():
     results = Counter()
-    for seed, system, reached in small_systems(range(cases(8))):
-        rng = random.Random(seed)
+
+    def compare(made, choice):
+        system, reached = small_system(made)
+        if system is None:
+            return
+        rng = random.Random(choice)
         for predicate, scope in questions(system, reached, rng)[:2]:
             spacer = Spacer(SymbolicEngines(system).goal(predicate, scope), Limits())
             for digits in range(1, 5):
                 results[spacer.prove(rng.randrange(1, 10**digits)) is not None or spacer.is_refuted] += 1
+
+    map_examples(compare, random_models(1), choices(), seeds=range(cases(8)))
     assert results[True] and results[False]
 
 

@@ -5,9 +5,11 @@ from __future__ import annotations
 from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave.engines.smt.script import Obligation, ProofScript, echoed
 from conclave.engines.smt.smtlib import NotSmtLib, commands
+from tests.generation.drawing import seeded, strategy_of
 from tests.random_cases import cases
 
 PREAMBLE = ["(set-logic QF_BV)", "(declare-const |assert ;)| Bool)", "(define-fun p () Bool\ntrue)"]
@@ -19,18 +21,22 @@ def random_script(rng: Random) -> ProofScript:
     return ProofScript(PREAMBLE, [Obligation(name, tuple(rng.choices(PARTS, k=rng.randint(1, 3)))) for name in names])
 
 
-def test_a_script_is_read_as_it_is_written() -> None:
-    for seed in range(cases(200)):
-        script = random_script(Random(seed))
-        expected = [Obligation(echoed(obligation.name), obligation.parts) for obligation in script.obligations]
-        assert ProofScript.read(script.text(["; a header"])) == ProofScript(PREAMBLE, expected)
+@seeded(cases(200))
+@given(strategy_of(random_script))
+def test_a_script_is_read_as_it_is_written(script: ProofScript) -> None:
+    expected = [Obligation(echoed(obligation.name), obligation.parts) for obligation in script.obligations]
+    assert ProofScript.read(script.text(["; a header"])) == ProofScript(PREAMBLE, expected)
 
 
-def test_an_assertion_without_check_sat_is_refused() -> None:
-    for seed in range(cases(200)):
-        rng = Random(seed)
-        script = [command for _, command in commands(random_script(rng).text())]
-        place = rng.choice([k for k, command in enumerate(script) if command == "(check-sat)"])
-        script[place] = rng.choice(["", "(pop 1)(push 1)(check-sat)", "(reset-assertions)(check-sat)"])
-        with pytest.raises(NotSmtLib):
-            ProofScript.read("\n".join(script))
+def spoiled_script(rng: Random) -> str:
+    script = [command for _, command in commands(random_script(rng).text())]
+    place = rng.choice([k for k, command in enumerate(script) if command == "(check-sat)"])
+    script[place] = rng.choice(["", "(pop 1)(push 1)(check-sat)", "(reset-assertions)(check-sat)"])
+    return "\n".join(script)
+
+
+@seeded(cases(200))
+@given(strategy_of(spoiled_script))
+def test_an_assertion_without_check_sat_is_refused(text: str) -> None:
+    with pytest.raises(NotSmtLib):
+        ProofScript.read(text)

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 import z3
+from hypothesis import given, note
 
 from conclave import Counter, Election, Map, lemma, rule, when
 from conclave.base.errors import ModelMistake
@@ -27,6 +28,7 @@ from conclave.models.lamport import Lamport
 from tests.engines.every_n import endless_models as endless
 from tests.engines.every_n.termination.test_termination import endings_of, proof_of
 from tests.engines.every_n.test_forged_certificates import GOAL, RULES
+from tests.generation.drawing import randoms, seeded
 from tests.random_cases import large
 
 DONE = "done in the end"
@@ -40,12 +42,12 @@ def _soon(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(lemma_selection, limit, 100_000)
 
 
-@pytest.mark.parametrize("seed", range(10))
-@pytest.mark.sample(2)
-def test_a_least_violation_exists_just_if_the_formula_is_false(seed: int) -> None:
-    random = Random(seed)
+@seeded(10)
+@given(randoms())
+def test_a_least_violation_exists_just_if_the_formula_is_false(random: Random) -> None:
     size = 3
     table = {pair: random.random() < 0.6 for pair in product(range(size), repeat=2)}
+    note(f"{table=}")
     related = z3.Function("related", z3.IntSort(), z3.IntSort(), z3.BoolSort())
     i, j = z3.Ints("i j")
     to_all = z3.ForAll([j], z3.Implies(z3.And(j >= 0, j < N), related(i, j)))

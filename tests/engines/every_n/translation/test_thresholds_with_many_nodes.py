@@ -1,16 +1,16 @@
 """What a proof concludes from a count is true in Python, also with more nodes than validation compares."""
 
-import runpy
-from pathlib import Path
 from random import Random
 
-import pytest
+from hypothesis import note
 
 from conclave.engines.every_n.translation.detailed import translate_in_detail
 from conclave.engines.every_n.translation.transitions import translate_rules
 from conclave.engines.every_n.validation.compiled_instance import InstanceSize
 from conclave.engines.every_n.validation.sampled import SampledValidation
-from tests.random_cases import cases
+from tests.generation.drawing import randoms
+from tests.generation.examples import batches, map_examples
+from tests.language.own_names import define
 
 MODEL = """
 from conclave import Anything, Map, Model, Param, Range, Set, rule, when
@@ -42,14 +42,10 @@ TESTS = ("2 * {} {} {}", "{} {} {} // 2", "{} {} {} // 2 + 1", "{} + 1 {} {} // 
 OPERATORS = (">", ">", ">=", ">=", "==", "<", "<=", "!=")
 
 
-@pytest.mark.sample(1)
-@pytest.mark.parametrize("seed", range(cases(80)))
-def test_the_formulas_allow_the_outcome_of_python(seed: int, tmp_path: Path) -> None:
-    random = Random(seed)
+def validate(random: Random) -> None:
     test = random.choice(TESTS).format(*map(random.choice, (COUNTS, OPERATORS, TOTALS)))
-    path = tmp_path / "threshold.py"
-    path.write_text(MODEL.format(test=test))
-    model = runpy.run_path(str(path))["Threshold"]()
+    note(test)
+    model = define(MODEL.format(test=test))["Threshold"]()
     validation = SampledValidation(model, translate_in_detail(model, translate_rules(model)))
 
     for n in (6, 7):
@@ -59,3 +55,8 @@ def test_the_formulas_allow_the_outcome_of_python(seed: int, tmp_path: Path) -> 
             votes = tuple(frozenset(random.sample(range(n), random.randint(0, n))) for _ in range(n))
             states.append((voters, votes, (False,) * n))
         validation.check_states(InstanceSize(n), states, [])  # raises if Python takes a step that the formulas lack
+
+
+@batches(1, middle=20, full=80)
+def test_the_formulas_allow_the_outcome_of_python(seeds: range) -> None:
+    map_examples(validate, randoms(), seeds=seeds)

@@ -31,8 +31,9 @@ from conclave.semantics.traces.absolute_counters import absolute_model
 from tests.engines.every_n.against_interpreter import Instance, compare
 from tests.engines.every_n.made_sets import MadeSets
 from tests.engines.every_n.small_models import MaybeNone, SaidTwice, Stuffed
+from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases, large, some
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 
 EVERYTHING = {"crashes": 1, "restarts": 1, "losses": 1, "duplicates": 1, "wrong_suspicions": 1}
 
@@ -91,29 +92,30 @@ def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
     assert extra == [] or UNLIMITED in parameters.values()  # there, how many messages are on their way is not told
 
 
+def count_compared(made: RandomModel, choice: int) -> int:
+    model = made.model()
+    vocabulary = Vocabulary(type(model), model.parameters, type(model).Node)
+    for name, declared in model.declared_variables.items():
+        try:
+            vocabulary.variables[name] = variable_of(RuleTranslator(vocabulary), name, declared)
+        except ModelMistake as mistake:
+            vocabulary.variables[name] = mistake
+    leaves = vocabulary.leaves
+    steps = {}
+    for rule in model.rules:
+        with suppress(ModelMistake):
+            if rule.action is not RuleAction.DUPLICATE:
+                steps[rule.name] = translate_rule(vocabulary, rule, leaves)
+    instance, beginning = Instance(model, vocabulary, leaves), initial_transition(vocabulary, leaves)
+    assert all(instance.begins(beginning, state) for state in islice(model.initial_states(), 5))
+    count, missing, _ = compare(instance, steps, walked(model, 3, choice), only_known=True)
+    assert missing == []
+    return count
+
+
 @pytest.mark.middle
 def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
-    compared = 0
-    for seed in range(cases(60)):
-        model = model_of(seed, 1).model()
-        vocabulary = Vocabulary(type(model), model.parameters, type(model).Node)
-        for name, declared in model.declared_variables.items():
-            try:
-                vocabulary.variables[name] = variable_of(RuleTranslator(vocabulary), name, declared)
-            except ModelMistake as mistake:
-                vocabulary.variables[name] = mistake
-        leaves = vocabulary.leaves
-        steps = {}
-        for rule in model.rules:
-            with suppress(ModelMistake):
-                if rule.action is not RuleAction.DUPLICATE:
-                    steps[rule.name] = translate_rule(vocabulary, rule, leaves)
-        instance, beginning = Instance(model, vocabulary, leaves), initial_transition(vocabulary, leaves)
-        assert all(instance.begins(beginning, state) for state in islice(model.initial_states(), 5)), f"model {seed}"
-        count, missing, _ = compare(instance, steps, walked(model, 3, seed), only_known=True)
-        assert missing == [], f"model {seed}"
-        compared += count
-    assert compared > cases(100)
+    assert sum(map_examples(count_compared, random_models(1), choices(), seeds=range(cases(60)))) > cases(100)
 
 
 def test_partitions_are_translated() -> None:

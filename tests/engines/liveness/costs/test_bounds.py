@@ -7,6 +7,7 @@ from random import Random
 import networkx as nx
 import numpy as np
 import pytest
+from hypothesis import given, note
 
 from conclave.base.errors import UsageError
 from conclave.engines.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
@@ -16,7 +17,8 @@ from conclave.engines.liveness.graph.lasso import Path
 from conclave.language.formulas.formula import always, always_eventually, atom, step
 from conclave.language.rules import Fairness
 from tests.engines.liveness import oracle
-from tests.engines.liveness.generate import fairness_of, graph_of, random_case
+from tests.engines.liveness.generate import fairness_of, graph_of, graphs
+from tests.generation.drawing import randoms, seeded
 from tests.random_cases import cases
 
 EXAMPLES = cases(1500)
@@ -79,10 +81,10 @@ def states_of(path: Path) -> list[int]:
     return [path.initial, *(target for _, target in path.steps)]
 
 
-def compare_bounds(seed: int) -> None:
+@seeded(EXAMPLES)
+@given(graphs(), randoms())
+def test_bounds_of_random_graphs(case: oracle.Case, rng: Random) -> None:
     """Compute the bounds of one random case twice."""
-    rng = Random(f"bounds {seed}")
-    case = random_case(rng)
     states = len(case.edges)
     goal = [rng.random() < rng.choice([0.1, 0.4]) for _ in range(states)]
     kind = rng.choice(["steps", "edges"])
@@ -91,6 +93,7 @@ def compare_bounds(seed: int) -> None:
     for k, (state, edge) in enumerate((state, edge) for state, row in enumerate(case.edges) for edge in row):
         weight[state, *edge] = per_edge[k] if kind == "edges" else 1
     fairness = fairness_of(case) if rng.random() < 0.5 else None
+    note(f"{goal=}, {weight=}, {fairness=}")
     found = bounds_of(
         graph_of(case),
         goal,
@@ -100,7 +103,7 @@ def compare_bounds(seed: int) -> None:
     expected = enumerate_bounds(case, goal, weight)
 
     def agree(bound: Extremum, value: float | None, last) -> None:
-        message = f"seed {seed}: {bound}, expected {value}"
+        message = f"{bound}, expected {value}"
         assert (bound == Extremum()) == (value is None), message
         assert (bound.lasso is not None) == (value == float("inf")), message
         if bound.lasso is not None:
@@ -143,35 +146,30 @@ def fair_for_ever(case: oracle.Case, goal: list[bool], weight: dict) -> bool:
     return not oracle.holds(split, ~(always(~atom("goal")) & always_eventually(step("heavy"))))
 
 
-def test_bounds_of_random_graphs() -> None:
-    for seed in range(EXAMPLES):
-        compare_bounds(seed)
-
-
-def test_the_cheapest_run_takes_no_needless_steps() -> None:
-    for seed in range(EXAMPLES // 5):
-        rng = Random(f"lightest {seed}")
-        case = random_case(rng)
-        goal = [rng.random() < 0.3 for _ in case.edges]
-        flat = [(state, *edge) for state, row in enumerate(case.edges) for edge in row]
-        weight = {edge: rng.choice([0, 0, 1, 2]) for edge in flat}
-        weights = np.array([weight[edge] for edge in flat], np.uint8)
-        found = cheapest_run(graph_of(case), goal, weights)
-        assert found.value == bounds_of(graph_of(case), goal, edge_weights=weights).fewest_to_goal.value
-        if found.path is None:
-            continue
-        assert total(case, found.path, weight) == found.value
-        # by brute force: the fewest steps of all runs of this weight
-        layer, steps = {(state, 0) for state in case.initial}, 0
-        while not any(goal[state] and spent == found.value for state, spent in layer):
-            layer = {
-                (target, spent + weight[state, label, target])
-                for state, spent in layer
-                if not goal[state]
-                for label, target in case.edges[state]
-            }
-            steps += 1
-        assert len(found.path.steps) == steps
+@seeded(EXAMPLES // 5)
+@given(graphs(), randoms())
+def test_the_cheapest_run_takes_no_needless_steps(case: oracle.Case, rng: Random) -> None:
+    goal = [rng.random() < 0.3 for _ in case.edges]
+    flat = [(state, *edge) for state, row in enumerate(case.edges) for edge in row]
+    weight = {edge: rng.choice([0, 0, 1, 2]) for edge in flat}
+    weights = np.array([weight[edge] for edge in flat], np.uint8)
+    note(f"{goal=}, {weight=}")
+    found = cheapest_run(graph_of(case), goal, weights)
+    assert found.value == bounds_of(graph_of(case), goal, edge_weights=weights).fewest_to_goal.value
+    if found.path is None:
+        return
+    assert total(case, found.path, weight) == found.value
+    # by brute force: the fewest steps of all runs of this weight
+    layer, steps = {(state, 0) for state in case.initial}, 0
+    while not any(goal[state] and spent == found.value for state, spent in layer):
+        layer = {
+            (target, spent + weight[state, label, target])
+            for state, spent in layer
+            if not goal[state]
+            for label, target in case.edges[state]
+        }
+        steps += 1
+    assert len(found.path.steps) == steps
 
 
 def test_cheapest_paths_in_wide_graphs() -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from random import Random
 
 import pytest
 
@@ -14,6 +13,7 @@ from conclave.engines.liveness.graph.lasso import Lasso, fold_lasso
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, check_run, evaluate
 from conclave.language.formulas.formula import (
     EF,
+    Formula,
     always,
     atom,
     eventually,
@@ -26,7 +26,9 @@ from conclave.language.formulas.formula import (
 )
 from conclave.language.rules import Fairness
 from tests.engines.liveness import oracle
-from tests.engines.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
+from tests.engines.liveness.generate import arrays, fairness_of, formulas, graph_of, graphs
+from tests.engines.liveness.oracle import Case
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 pytestmark = pytest.mark.quick
@@ -137,11 +139,8 @@ def shortest(case: oracle.Case, claim, most: int) -> int | None:
     return None
 
 
-def excess(seed: int) -> int | None:
+def excess(case: Case, claim: Formula) -> int | None:
     """By how many steps a counterexample is longer than a shortest one; None if the formula holds."""
-    rng = Random(f"short {seed}")
-    case = random_case(rng)
-    claim = random_formula(rng, rng.randint(1, 2))
     result = decide.check(graph_of(case), claim, arrays(case.atoms), arrays(case.steps), fairness_of(case))
     if result.lasso is None:
         return None
@@ -150,6 +149,7 @@ def excess(seed: int) -> int | None:
 
 
 def test_lassos_are_nearly_as_short_as_can_be() -> None:
-    found = [more for more in map(excess, range(EXAMPLES)) if more is not None]
+    excesses = map_examples(excess, graphs(), formulas(1, 2), seeds=range(EXAMPLES))
+    found = [more for more in excesses if more is not None]
     assert len(found) > EXAMPLES / 4
     assert sum(found) / len(found) < 0.1

@@ -5,13 +5,16 @@ from __future__ import annotations
 from random import Random
 
 import pytest
+from hypothesis import given
 
 from conclave.base.errors import UsageError
 from conclave.engines.liveness.graph import valuation as valuations
 from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
 from conclave.language.formulas.formula import Formula, always, eventually, implies, until
-from tests.engines.liveness.generate import arrays, graph_of, random_case, random_state_formula
+from tests.engines.liveness.generate import arrays, graph_of, graphs, random_case, random_state_formula
 from tests.engines.liveness.oracle import Case, core
+from tests.generation.drawing import seeded, strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 
@@ -31,41 +34,42 @@ def holds(case: Case, claim: Formula, state: int, label: int) -> bool:
     return value(core(claim))
 
 
+def conjunction(rng: Random) -> Formula:
+    claim = random_state_formula(rng, steps=True)
+    for _ in range(3):
+        claim = claim & random_state_formula(rng, steps=True)
+    return claim
+
+
 @pytest.mark.parametrize("chunk", [1, 3, 1 << 20])
 def test_random_graphs(monkeypatch: pytest.MonkeyPatch, chunk: int) -> None:
-    monkeypatch.setattr(valuations, "CHUNK", chunk)
-    found = []
-    for seed in range(cases(400)):
-        rng = Random(f"moments {seed}")
-        case = random_case(rng)
-        claim = random_state_formula(rng, steps=True)
-        for _ in range(3):
-            claim = claim & random_state_formula(rng, steps=True)
+    def compare(case: Case, claim: Formula) -> bool:
         every = [(state, label) for state in range(len(case.edges)) for label, _ in case.moves(state)]
         expected = any(holds(case, claim, *moment) for moment in every)
         valuation = Valuation(arrays(case.atoms), arrays(case.steps))
-        assert holds_somewhere(graph_of(case), claim, valuation) == expected, f"seed {seed}: {claim}"
-        found.append(expected)
+        assert holds_somewhere(graph_of(case), claim, valuation) == expected
+        return expected
+
+    monkeypatch.setattr(valuations, "CHUNK", chunk)
+    found = map_examples(compare, graphs(), strategy_of(conjunction), seeds=range(cases(400)))
     assert 0.2 < sum(found) / len(found) < 0.9
 
 
-def test_goals_that_hold_initially() -> None:
-    for seed in range(cases(200)):
-        rng = Random(f"at first {seed}")
-        case = random_case(rng)
-        graph, valuation = graph_of(case), Valuation(arrays(case.atoms), {})
-        one, other = (random_state_formula(rng, steps=False) for _ in range(2))
-        at_first = [all(holds(case, claim, state, -1) for state in graph.initial.tolist()) for claim in (one, other)]
-        for claim, expected in (
-            (eventually(one), at_first[0]),
-            (until(other, one), at_first[0]),
-            (implies(other, eventually(one)), at_first[0]),
-            (eventually(one) | eventually(other), any(at_first)),
-            (eventually(one) & eventually(other), all(at_first)),
-            (eventually(eventually(one)), False),
-            (always(one), False),
-        ):
-            assert (initially_met_goal(graph, claim, valuation) is not None) == expected, f"seed {seed}: {claim}"
+@seeded(cases(200))
+@given(graphs(), strategy_of(random_state_formula, steps=False), strategy_of(random_state_formula, steps=False))
+def test_goals_that_hold_initially(case: Case, one: Formula, other: Formula) -> None:
+    graph, valuation = graph_of(case), Valuation(arrays(case.atoms), {})
+    at_first = [all(holds(case, claim, state, -1) for state in graph.initial.tolist()) for claim in (one, other)]
+    for claim, expected in (
+        (eventually(one), at_first[0]),
+        (until(other, one), at_first[0]),
+        (implies(other, eventually(one)), at_first[0]),
+        (eventually(one) | eventually(other), any(at_first)),
+        (eventually(one) & eventually(other), all(at_first)),
+        (eventually(eventually(one)), False),
+        (always(one), False),
+    ):
+        assert (initially_met_goal(graph, claim, valuation) is not None) == expected, claim
 
 
 def test_temporal_operators_are_refused() -> None:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from random import Random
+from collections import Counter
 
 import numpy as np
 import pytest
+from hypothesis import given
 
 from conclave.engines.liveness.ctl import CtlChecker
 from conclave.engines.liveness.decide import check
@@ -18,6 +19,7 @@ from conclave.language.formulas.formula import (
     EF,
     EX,
     CtlFormula,
+    Formula,
     atom,
     eventually,
     is_reachability_only,
@@ -26,7 +28,15 @@ from conclave.language.formulas.formula import (
     step,
 )
 from conclave.language.rules import Fairness
-from tests.engines.liveness.generate import arrays, branching_formula, fairness_of, graph_of, random_case
+from tests.engines.liveness.generate import (
+    arrays,
+    branching_formulas,
+    fairness_of,
+    graph_of,
+    graphs,
+)
+from tests.engines.liveness.oracle import Case
+from tests.generation.drawing import seeded
 from tests.random_cases import cases
 
 # 0 -fault-> 1, 1 -owed-> 2, 2 is terminal
@@ -75,30 +85,32 @@ def test_formulas_with_stuttering(claim, holds: bool) -> None:
     assert check(found.graph, claim, atoms, steps, found.fairness).holds == holds
 
 
-def test_only_idle_states_gain_a_stuttering_edge() -> None:
-    for seed in range(cases(300)):
-        case = random_case(Random(f"rest {seed}"))
-        graph = graph_of(case)
-        idle = [state for state, row in enumerate(case.edges) if row and not case.enabled(state)]
-        for copies in (True, False):
-            found = with_stuttering(graph, fairness_of(case), copies)
-            assert found.idle.tolist() == idle
-            for state, row in enumerate(case.edges):
-                more = []
-                if state in idle:
-                    place = idle.index(state)
-                    more = [(found.label, len(case.edges) + place if copies else state)]
-                assert list(found.graph.successors(state)) == [*row, *more]
-            assert all(not list(found.graph.successors(s)) for s in range(len(case.edges), found.graph.states))
+@seeded(cases(300))
+@given(graphs())
+def test_only_idle_states_gain_a_stuttering_edge(case: Case) -> None:
+    graph = graph_of(case)
+    idle = [state for state, row in enumerate(case.edges) if row and not case.enabled(state)]
+    for copies in (True, False):
+        found = with_stuttering(graph, fairness_of(case), copies)
+        assert found.idle.tolist() == idle
+        for state, row in enumerate(case.edges):
+            more = []
+            if state in idle:
+                place = idle.index(state)
+                more = [(found.label, len(case.edges) + place if copies else state)]
+            assert list(found.graph.successors(state)) == [*row, *more]
+        assert all(not list(found.graph.successors(s)) for s in range(len(case.edges), found.graph.states))
 
 
 def test_stuttering_preserves_reachability() -> None:
     """Formulas about reaching alone hold in the same states of the graph as it is; others may not."""
-    reaching = different = 0
-    for seed in range(cases(1000)):
-        rng = Random(f"reaching {seed}")
-        case = random_case(rng)
-        graph, claim, valuation = graph_of(case), branching_formula(rng, rng.randint(1, 2)), arrays(case.atoms)
+    shown = Counter[str]()
+
+    @seeded(cases(1000))
+    @given(graphs(), branching_formulas(2))
+    def compare(case: Case, claim: Formula) -> None:
+        graph = graph_of(case)
+        valuation = arrays(case.atoms)
         found = with_stuttering(graph, fairness_of(case), copies=False)
         plain = without_stuttering(graph, fairness_of(case))
         assert (plain.graph, plain.label, plain.extend_states(np.ones(3, np.bool_)).size) == (graph, found.label, 3)
@@ -107,7 +119,9 @@ def test_stuttering_preserves_reachability() -> None:
         )
         if is_reachability_only(claim):
             assert one == other, claim
-            reaching += any(isinstance(part, CtlFormula) for part in claim.walk())
-        different += one != other
-    assert reaching > cases(50)
-    assert different > cases(10)
+            shown["reaching"] += any(isinstance(part, CtlFormula) for part in claim.walk())
+        shown["different"] += one != other
+
+    compare()
+    assert shown["reaching"] > cases(50)
+    assert shown["different"] > cases(10)

@@ -8,6 +8,8 @@ from functools import partial
 from random import Random
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from conclave.engines.liveness.decide import check
 from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
@@ -19,13 +21,17 @@ from tests.engines.liveness.generate import (
     common_formula,
     fairness_of,
     graph_of,
-    random_case,
+    graphs,
     random_formula,
 )
+from tests.generation.drawing import seeded, strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
+LINEAR = strategy_of(common_formula) | strategy_of(random_formula, 2)
 
-def cut(case: oracle.Case, rng: Random, keeps: float = 0.7) -> oracle.Case:
+
+def cut(rng: Random, case: oracle.Case, keeps: float = 0.7) -> oracle.Case:
     """The same graph, of which some transitions lead out, to a state more."""
     outside = len(case.edges)
     edges: list[list[tuple[int, int]]] = []
@@ -33,7 +39,7 @@ def cut(case: oracle.Case, rng: Random, keeps: float = 0.7) -> oracle.Case:
     for row in case.edges:
         edges.append([])
         for label, target in row:
-            leaves = rng.random() > keeps
+            leaves = rng.random() < 1 - keeps
             out = ways_out.setdefault(label, len(case.group) + len(ways_out)) if leaves else label
             edges[-1].append((out, outside if leaves else target))
     steps = {name: [*values, *[False] * len(ways_out)] for name, values in case.steps.items()}
@@ -45,6 +51,11 @@ def cut(case: oracle.Case, rng: Random, keeps: float = 0.7) -> oracle.Case:
         steps=steps | {TO_SINK.name: [False] * len(case.group) + [True] * len(ways_out)},
         group=[*case.group, *(case.group[label] for label in ways_out)],
     )
+
+
+def cut_graphs(keeps: float = 0.7) -> st.SearchStrategy[tuple[oracle.Case, oracle.Case]]:
+    """Graphs, each whole and cut."""
+    return graphs().flatmap(lambda whole: st.tuples(st.just(whole), strategy_of(cut, whole, keeps)))
 
 
 def decided(case: oracle.Case, claim: f.Formula, read: Callable[[f.Formula], f.Formula] = up_to_horizon) -> bool:
@@ -61,14 +72,15 @@ def denied(rng: Random) -> f.Formula:
 )
 @pytest.mark.sample(1)
 def test_no_formula_is_refuted_by_a_bound(kind: Callable[[Random], f.Formula]) -> None:
-    refuted, number = 0, cases(1600)
-    for seed in range(number):
-        rng = Random(f"horizon {seed}")
-        whole, claim = random_case(rng), kind(rng)
-        if not decided(cut(whole, rng), claim):
-            refuted += 1
-            assert not decided(whole, claim, as_it_is), f"{seed}: {claim}"
-    assert refuted > number / 10, "what is false before the horizon is still refuted"
+    def is_refuted(pair: tuple[oracle.Case, oracle.Case], claim: f.Formula) -> bool:
+        whole, bounded = pair
+        if decided(bounded, claim):
+            return False
+        assert not decided(whole, claim, as_it_is)
+        return True
+
+    refuted = map_examples(is_refuted, cut_graphs(), strategy_of(kind), seeds=range(cases(1600)))
+    assert sum(refuted) > len(refuted) / 10, "what is false before the horizon is still refuted"
 
 
 def as_it_is(claim: f.Formula) -> f.Formula:
@@ -78,20 +90,20 @@ def as_it_is(claim: f.Formula) -> f.Formula:
 @pytest.mark.middle
 def test_a_run_within_the_model_refutes_what_it_violates() -> None:
     """Whatever steps lead out on its way: of them, fairness alone has to be told."""
-    refuted = 0
-    for seed in range(cases(2000)):
-        rng = Random(f"within {seed}")
-        case, claim = cut(random_case(rng), rng, keeps=0.8), rng.choice([common_formula(rng), random_formula(rng, 2)])
+
+    def is_refuted(pair: tuple[oracle.Case, oracle.Case], claim: f.Formula) -> bool:
+        _, bounded = pair
         within = f.always(~f.Atom(IN_SINK.name))
-        if not decided(case, f.implies(within, claim), as_it_is):
-            refuted += 1
-            assert not decided(case, claim), f"{seed}: {claim}"
-    assert refuted > 50
+        if decided(bounded, f.implies(within, claim), as_it_is):
+            return False
+        assert not decided(bounded, claim)
+        return True
+
+    assert sum(map_examples(is_refuted, cut_graphs(keeps=0.8), LINEAR, seeds=range(cases(2000)))) > 50
 
 
-def test_without_a_horizon_nothing_changes() -> None:
-    for seed in range(cases(500)):
-        rng = Random(f"no horizon {seed}")
-        case = random_case(rng)
-        claim = rng.choice([common_formula(rng), random_formula(rng, 2), branching_formula(rng, 2)])
-        assert decided(cut(case, rng, keeps=1), claim) == decided(case, claim, as_it_is), f"{seed}: {claim}"
+@seeded(cases(500))
+@given(cut_graphs(keeps=1), LINEAR | strategy_of(branching_formula, 2))
+def test_without_a_horizon_nothing_changes(pair: tuple[oracle.Case, oracle.Case], claim: f.Formula) -> None:
+    whole, bounded = pair
+    assert decided(bounded, claim) == decided(whole, claim, as_it_is)

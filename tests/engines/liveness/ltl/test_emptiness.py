@@ -7,11 +7,15 @@ from random import Random
 import networkx
 import numpy as np
 import pytest
+from hypothesis import given, note
 
 from conclave.engines.liveness.graph.csr import Graph, Int32Array
 from conclave.engines.liveness.ltl import emptiness
 from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs, trim_acyclic
-from tests.engines.liveness.generate import fairness_of, graph_of, random_case
+from tests.engines.liveness.generate import fairness_of, graph_of, graphs, random_case
+from tests.engines.liveness.oracle import Case
+from tests.generation.drawing import randoms, seeded
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 pytestmark = pytest.mark.quick
@@ -19,13 +23,13 @@ pytestmark = pytest.mark.quick
 EXAMPLES = cases(1500)
 
 
-def random_arena(rng: Random) -> tuple[Arena, Int32Array]:
-    """A graph with acceptance, and a region of it."""
-    case = random_case(rng)
+def random_arena(rng: Random, case: Case) -> tuple[Arena, Int32Array]:
+    """The graph with random acceptance, and a region of it."""
     graph = graph_of(case)
     sets = rng.randint(0, 2)
     met = np.array([rng.randrange(1 << sets) for _ in case.edges], np.int32)
     region = np.array([-1 if rng.random() < 0.2 else 0 for _ in case.edges], np.int32)
+    note(f"{sets=}, {met=}, {region=}")
     return Arena.from_graph(graph, fairness_of(case), met, required=(1 << sets) - 1), region
 
 
@@ -35,34 +39,33 @@ def found(arena: Arena, region: Int32Array) -> set[frozenset[int]]:
 
 
 def test_trimming_does_not_change_the_fair_sccs(monkeypatch: pytest.MonkeyPatch) -> None:
-    rng = Random("components")
-    some = 0
-    for _ in range(EXAMPLES):
-        arena, region = random_arena(rng)
+    def compare(case: Case, rng: Random) -> bool:
+        arena, region = random_arena(rng, case)
         monkeypatch.setattr(emptiness, "MAX_CORE_FRACTION", 2.0)
         by_peeling = found(arena, region)
         monkeypatch.setattr(emptiness, "MAX_CORE_FRACTION", -1.0)
         assert by_peeling == found(arena, region)
-        some += bool(by_peeling)
-    assert EXAMPLES // 4 < some < EXAMPLES
+        return bool(by_peeling)
+
+    assert EXAMPLES // 4 < sum(map_examples(compare, graphs(), randoms(), seeds=range(EXAMPLES))) < EXAMPLES
 
 
-def test_trimming_keeps_the_vertices_reachable_from_cycles() -> None:
+@seeded(EXAMPLES)
+@given(graphs(), randoms())
+def test_trimming_keeps_the_vertices_reachable_from_cycles(case: Case, rng: Random) -> None:
     """The nodes on cycles of the region, and what they lead to there."""
-    rng = Random("peeling")
-    for _ in range(EXAMPLES):
-        arena, region = random_arena(rng)
-        whole = networkx.DiGraph()
-        inside = np.flatnonzero(region == 0).tolist()
-        whole.add_nodes_from(inside)
-        edges = ((s, t) for s in inside for _, t in arena.graph.successors(s))
-        whole.add_edges_from((s, t) for s, t in edges if region[t] == 0)
-        on_cycles = {node for part in networkx.strongly_connected_components(whole) for node in part if len(part) > 1}
-        on_cycles |= set(networkx.nodes_with_selfloops(whole))
-        expected = on_cycles.union(*(networkx.descendants(whole, node) for node in on_cycles))
-        left, which = trim_acyclic(arena, region)
-        assert set(np.flatnonzero(which).tolist()) == expected
-        assert left == len(expected)
+    arena, region = random_arena(rng, case)
+    whole = networkx.DiGraph()
+    inside = np.flatnonzero(region == 0).tolist()
+    whole.add_nodes_from(inside)
+    edges = ((s, t) for s in inside for _, t in arena.graph.successors(s))
+    whole.add_edges_from((s, t) for s, t in edges if region[t] == 0)
+    on_cycles = {node for part in networkx.strongly_connected_components(whole) for node in part if len(part) > 1}
+    on_cycles |= set(networkx.nodes_with_selfloops(whole))
+    expected = on_cycles.union(*(networkx.descendants(whole, node) for node in on_cycles))
+    left, which = trim_acyclic(arena, region)
+    assert set(np.flatnonzero(which).tolist()) == expected
+    assert left == len(expected)
 
 
 def test_in_degree_overflow() -> None:

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from random import Random
-
 import numpy as np
 import pytest
+from hypothesis import given
 
 from conclave.engines.liveness.graph.csr import NO_STEP
 from conclave.engines.liveness.graph.valuation import Valuation
@@ -13,9 +12,11 @@ from conclave.engines.liveness.ltl import emptiness
 from conclave.engines.liveness.ltl.buchi import BuchiAutomaton, BuchiTransition, to_buchi
 from conclave.engines.liveness.ltl.emptiness import build_product
 from conclave.engines.liveness.ltl.kernels_product import BYTES_PER_EDGE, BYTES_PER_VERTEX
-from conclave.language.formulas.formula import Atom
+from conclave.language.formulas.formula import Atom, Formula
 from tests.engines.liveness import oracle
-from tests.engines.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
+from tests.engines.liveness.generate import arrays, fairness_of, formulas, graph_of, graphs
+from tests.engines.liveness.oracle import Case
+from tests.generation.drawing import seeded
 from tests.random_cases import cases
 
 EXAMPLES = cases(300)
@@ -51,22 +52,21 @@ def plain_product(case: oracle.Case, automaton: BuchiAutomaton) -> tuple[list[No
 
 
 @pytest.mark.parametrize("room", [1, emptiness.INITIAL_CAPACITY])
-def test_products_of_random_graphs(monkeypatch: pytest.MonkeyPatch, room: int) -> None:
+@seeded(EXAMPLES)
+@given(graphs(), formulas(0, 3))
+def test_products_of_random_graphs(monkeypatch: pytest.MonkeyPatch, room: int, case: Case, claim: Formula) -> None:
     monkeypatch.setattr(emptiness, "INITIAL_CAPACITY", room)
-    for seed in range(EXAMPLES):
-        rng = Random(f"product {seed}")
-        case = random_case(rng)
-        automaton = to_buchi(random_formula(rng, rng.randint(0, 3)))
-        if not automaton.states:
-            continue
-        values = Valuation(arrays(case.atoms), arrays(case.steps))
-        nodes, edges = plain_product(case, automaton)
-        arena, roots = build_product(graph_of(case), automaton, values, fairness_of(case))
-        assert roots.tolist() == list(range(len(case.initial)))
-        assert arena.state_of.tolist() == [state for state, _ in nodes], f"seed {seed}"
-        assert arena.offsets.tolist() == np.cumsum([0, *map(len, edges)]).tolist(), f"seed {seed}"
-        found = zip(arena.targets.tolist(), arena.labels.tolist(), arena.edge_acceptance.tolist(), strict=True)
-        assert list(found) == [edge for row in edges for edge in row], f"seed {seed}"
+    automaton = to_buchi(claim)
+    if not automaton.states:
+        return
+    values = Valuation(arrays(case.atoms), arrays(case.steps))
+    nodes, edges = plain_product(case, automaton)
+    arena, roots = build_product(graph_of(case), automaton, values, fairness_of(case))
+    assert roots.tolist() == list(range(len(case.initial)))
+    assert arena.state_of.tolist() == [state for state, _ in nodes]
+    assert arena.offsets.tolist() == np.cumsum([0, *map(len, edges)]).tolist()
+    found = zip(arena.targets.tolist(), arena.labels.tolist(), arena.edge_acceptance.tolist(), strict=True)
+    assert list(found) == [edge for row in edges for edge in row]
 
 
 @pytest.mark.parametrize("room", [1, emptiness.INITIAL_CAPACITY])
@@ -75,14 +75,14 @@ def test_a_product_respects_its_memory_limit(monkeypatch: pytest.MonkeyPatch, ro
     # 0 leads to nine others, which lead to themselves; the automaton reads everything
     case = oracle.Case([[(0, k) for k in range(1, 10)], *([(0, k)] for k in range(1, 10))], [0], {}, {}, [-1], [])
     automaton = BuchiAutomaton((), ((BuchiTransition(0, 0, 0, 0),),), 0)
-    given = graph_of(case), automaton, Valuation({}, {}), fairness_of(case)
+    arguments = graph_of(case), automaton, Valuation({}, {}), fairness_of(case)
     # all ten nodes, and the edges of all but the last
     enough = 4 * 10 * 3 + 10 * BYTES_PER_VERTEX + 17 * BYTES_PER_EDGE
-    arena, _ = build_product(*given, enough)
+    arena, _ = build_product(*arguments, enough)
     assert (arena.vertices, arena.targets.size) == (10, 18)
     with pytest.raises(MemoryError, match="10 nodes and more, has no room"):
-        build_product(*given, enough - 1)
+        build_product(*arguments, enough - 1)
     with pytest.raises(MemoryError, match="1 node and more, has no room"):
-        build_product(*given, 4 * 10 * 3 + BYTES_PER_VERTEX - 1)
+        build_product(*arguments, 4 * 10 * 3 + BYTES_PER_VERTEX - 1)
     with pytest.raises(MemoryError, match="10 states with an automaton of 1 has no room"):
-        build_product(*given, 4 * 10 * 3 - 1)
+        build_product(*arguments, 4 * 10 * 3 - 1)

@@ -26,8 +26,10 @@ from conclave import (
 from conclave.engines.liveness import decide
 from conclave.engines.liveness.ltl import streett
 from conclave.models.raft import Raft
-from tests.engines.liveness import test_against_oracle
-from tests.engines.liveness.generate import common_formula, random_state_formula
+from tests.engines.liveness.generate import common_formula, graphs, random_state_formula
+from tests.engines.liveness.test_against_oracle import compare_linear
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 
@@ -52,10 +54,9 @@ def with_premises(rng):
 @pytest.mark.parametrize("sets", [30, 1])
 @pytest.mark.sample(1)
 def test_random_premises(sets, monkeypatch):
-    monkeypatch.setitem(test_against_oracle.KINDS, "premises", with_premises)
     if sets == 1:  # one response in each round of the loop
         monkeypatch.setattr(streett, "MAX_ACCEPTANCE_SETS", 0)
-    verdicts = [test_against_oracle.compare_linear(seed, "premises") for seed in range(sets, sets + cases(60))]
+    verdicts = map_examples(compare_linear, graphs(), strategy_of(with_premises), seeds=range(sets, sets + cases(60)))
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.9
 
 

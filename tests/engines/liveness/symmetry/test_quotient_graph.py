@@ -26,9 +26,11 @@ from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.models.randomized import Randomized
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
-from tests.engines.search.symmetry.alike_models import alike_model
+from tests.engines.search.symmetry.alike_models import alike_models
 from tests.engines.search.symmetry.raft_election import RaftElection
-from tests.random_cases import cases, large
+from tests.generation.examples import batches, map_examples
+from tests.random_cases import large
+from tests.random_models import RandomModel
 
 MEMORY = 24 << 20
 MOST = 10_000
@@ -47,21 +49,21 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
 
 
-@pytest.mark.parametrize("part", [0, large(1)])
-def test_random_models(part: int) -> None:
+@batches(6, full=32)
+def test_random_models(seeds: range) -> None:
     """Fair or not, with loops that nodes go round under other names; every counterexample is replayed."""
-    decided = 0
-    for seed in range(part, cases(32), 2):
-        made, source, _ = alike_model(seed, seed % 3 == 0)
-        request = Request(made(), "model", (), MEMORY, threads=1)
+
+    def is_decided(made: RandomModel) -> bool:
+        request = Request(made.model(), "model", (), MEMORY, threads=1)
         some = run_engine(request)
         figures = some.figures
         if figures is None or figures.representatives is None or figures.states > MOST or not figures.complete:
-            continue
+            return False
         whole = run_engine(replace(request, options={"no_symmetry": True}))
-        assert verdicts(some) == verdicts(whole), f"seed {seed}\n{source}"
-        decided += not any(ONE_BY_ONE in note for note in some.notes)
-    assert decided
+        assert verdicts(some) == verdicts(whole)
+        return not any(ONE_BY_ONE in note for note in some.notes)
+
+    assert any(map_examples(is_decided, alike_models(False, False, True), seeds=seeds))
 
 
 @pytest.mark.parametrize("model", [large(Randomized(n=3)), RaftElection(n=3)], ids=["randomized", "raft"])

@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 import numpy as np
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from conclave.engines.search.disk import disk_search as module
@@ -29,6 +29,7 @@ from conclave.engines.search.search import SearchStatus
 from conclave.semantics.native.kernels.structs import GROUP_BITS
 from tests.engines.search.memory.components import ENABLED, VALUES, Components, Part, components
 from tests.engines.search.memory.test_sleep_sets import demand_nearest_error, levels_of
+from tests.generation.drawing import seeded
 from tests.random_cases import cases, large
 
 TINY, PLENTY = 1, 1 << 24
@@ -119,10 +120,9 @@ def edges_followed(machine: Components) -> int:
     return count
 
 
-@settings(max_examples=cases(200), suppress_health_check=[HealthCheck.function_scoped_fixture])
-@given(st.integers(0, 1 << 32), st.booleans(), st.sampled_from([TINY, PLENTY]), st.sampled_from([SHORT, LONG]))
-def test_random_components(seed: int, faults: bool, memory: int, block: int) -> None:
-    machine = components(seed, faults)
+@seeded(cases(200))
+@given(components(False, True), st.sampled_from([TINY, PLENTY]), st.sampled_from([SHORT, LONG]))
+def test_random_components(machine: Components, memory: int, block: int) -> None:
     level, failed = levels_of(machine)
     counting = Counting(machine)
     with TemporaryDirectory() as directory, patch.object(module_of_files, "BLOCK_BYTES", block):

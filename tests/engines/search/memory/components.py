@@ -5,13 +5,14 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 
 import numpy as np
+from hypothesis import strategies as st
 from numba import carray, cfunc
 
 from conclave.engines.search.memory.sleep_sets import Footprint
 from tests.engines.search.memory.machines import CHECK, SKIPPING_STEP, Machine, address_as_words
+from tests.generation.drawing import strategy_of
 
 VALUES = 3
 """A component has values below this."""
@@ -140,9 +141,7 @@ def component_check(state, part):  # type: ignore[no-untyped-def]
     return np.uint64(total == table[2])
 
 
-def components(seed: int, faults: bool) -> Components:
-    """A random machine."""
-    rng: Any = random.Random(seed)
+def random_components(rng: random.Random, faults: bool) -> Components:
     count = rng.randint(1, 6)
     parts = []
     for _ in range(rng.randint(1, 9)):
@@ -161,3 +160,8 @@ def components(seed: int, faults: bool) -> Components:
         parts.append(Part(reads, writes, tuple(rows)))
     initial = tuple(tuple(rng.randrange(VALUES) for _ in range(count)) for _ in range(rng.randint(1, 3)))
     return Components(count, tuple(parts), initial, rng.randint(0, 2 * count))
+
+
+def components(*faults: bool) -> st.SearchStrategy[Components]:
+    """Random machines. Whether one may have faults is one of the arguments."""
+    return strategy_of(lambda rng: random_components(rng, rng.choice(faults)))

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from conclave import Bool, Fifo, Map, Model, Param, Range, Var, fault, rule, when
@@ -36,8 +36,10 @@ from conclave.semantics.transitions.evaluate_expr import StepEvaluator
 from conclave.semantics.transitions.expr import Expr, Terms, postorder
 from conclave.semantics.transitions.system import CellState, TransitionSystem
 from tests.engines.search.memory.components import DISABLED, ENABLED, Components, Part, components
+from tests.generation.drawing import seeded
+from tests.generation.examples import map_examples
 from tests.random_cases import cases, some
-from tests.random_models import model_of
+from tests.random_models import random_models
 
 MEMORY = 1 << 30
 
@@ -89,11 +91,10 @@ def demand_nearest_error(search: Any, level: dict[tuple[int, ...], int], failed:
     assert search.level(search.error_state) == level[error] == min(level[state] for state in failed)
 
 
-@settings(max_examples=cases(250), suppress_health_check=[HealthCheck.function_scoped_fixture])
-@given(st.integers(0, 1 << 32), st.booleans(), st.sampled_from([1, 2]))
+@seeded(cases(250))
+@given(components(False, True), st.sampled_from([1, 2]))
 @pytest.mark.middle
-def test_random_components(seed: int, faults: bool, threads: int) -> None:
-    machine = components(seed, faults)
+def test_random_components(machine: Components, threads: int) -> None:
     level, failed = levels_of(machine)
     search = run(machine, True, threads)
     if failed:
@@ -506,9 +507,8 @@ def test_left_commuting_steps_commute(model: Any) -> None:
     assert demand_both_orders(model, 700) > 0
 
 
-@pytest.mark.parametrize("seed", some(range(cases(150)), 12))
-def test_left_commuting_steps_commute_in_random_models(seed: int) -> None:
-    demand_both_orders(model_of(seed).model(), 40)
+def test_left_commuting_steps_commute_in_random_models() -> None:
+    map_examples(lambda made: demand_both_orders(made.model(), 40), random_models(), seeds=some(range(cases(150)), 12))
 
 
 def demand_both_orders(model: Any, most: int) -> int:

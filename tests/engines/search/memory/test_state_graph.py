@@ -18,10 +18,11 @@ from conclave.models.lamport import Lamport
 from conclave.models.paxos import Paxos
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.request import Request
-from tests.engines.search.memory.components import components
+from tests.engines.search.memory.components import Components, components
 from tests.engines.search.memory.machines import chang_roberts, table_machine
 from tests.engines.search.memory.naive import tables
 from tests.engines.search.memory.test_memory_search import MEMORY, run
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 
 
@@ -84,13 +85,16 @@ def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, thre
 
 
 def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
-    machines = [components(seed, False) for seed in range(20)]
-    searches = [noting(one.machine, footprints=one.footprints) for one in machines]
-    searches = [search for search in searches if search.status is SearchStatus.DONE]
-    assert any(search.log is None for search in searches)
-    for search in searches:
+    def is_ended(one: Components) -> bool:
+        search = noting(one.machine, footprints=one.footprints)
+        if search.status is not SearchStatus.DONE:
+            return False
+        has_no_log = search.log is None
         demand_same_graph(search)
+        return has_no_log
+
+    monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
+    assert any(map_examples(is_ended, components(False), seeds=range(20)))
 
 
 @pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)

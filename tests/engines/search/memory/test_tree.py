@@ -6,8 +6,7 @@ from itertools import permutations
 from math import comb
 
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given
 
 from conclave import Map, Model, Param, Range, Set, Var, rule, when
 from conclave.engines.search.exploration import explore
@@ -21,11 +20,12 @@ from conclave.engines.search.memory.tree_shape import default_shape
 from conclave.engines.search.search import SearchStatus
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.requests.request import Request
-from tests.engines.search.memory.components import components
+from tests.engines.search.memory.components import Components, components
 from tests.engines.search.memory.interrupts import Interrupting
 from tests.engines.search.memory.machines import chang_roberts
 from tests.engines.search.memory.test_threads import everything
 from tests.engines.search.memory.test_tree_tuning import ORDER, run
+from tests.generation.drawing import seeded
 from tests.random_cases import cases, large
 
 
@@ -43,10 +43,9 @@ def test_tags_of_some_bits(monkeypatch: pytest.MonkeyPatch, tags: int, threads: 
     assert everything(run(chang_roberts(ORDER), threads)) == before
 
 
-@settings(max_examples=cases(60))
-@given(st.integers(0, 1 << 32))
-def test_random_components(seed: int) -> None:
-    machine = components(seed, faults=False)
+@seeded(cases(60))
+@given(components(False))
+def test_random_components(machine: Components) -> None:
     before = everything(run(machine.machine))
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(dictionaries, "_ENTRY_MASK", 0)

@@ -29,10 +29,11 @@ from conclave.engines.search.memory.tree_shape import (
 from conclave.engines.search.search import SearchStatus
 from conclave.semantics.native.kernels import structs
 from conclave.semantics.native.kernels.load_kernels import load_kernels
-from tests.engines.search.memory.components import components
+from tests.engines.search.memory.components import Components, components
 from tests.engines.search.memory.interrupts import Interrupting
 from tests.engines.search.memory.machines import Machine, chang_roberts
 from tests.engines.search.memory.test_threads import everything
+from tests.generation.drawing import seeded
 from tests.random_cases import cases, large, some
 
 MEMORY = 1 << 30
@@ -241,10 +242,9 @@ def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.Monke
     assert build_graph(search).offsets[-1] == plain["sizes"][1]
 
 
-@settings(max_examples=cases(60))
-@given(st.integers(0, 1 << 32))
-def test_random_components(seed: int) -> None:
-    machine = components(seed, faults=False)
+@seeded(cases(60))
+@given(components(False))
+def test_random_components(machine: Components) -> None:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(module, "RESHAPE_EARLY", 5)
         patch.setattr(module, "RESHAPE_AT", 5)

@@ -5,13 +5,16 @@ A model is put together of lines that say nothing of a certain node. A *spoiler*
 
 from __future__ import annotations
 
-import linecache
-from itertools import count
+from dataclasses import replace
 from random import Random
 from typing import Any
 
+from hypothesis import strategies as st
+
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
+from tests.generation.drawing import strategy_of
+from tests.random_models import RandomModel
 
 NODES = 3
 
@@ -149,12 +152,9 @@ SPOILED_ACTIONS = {
     "z": ["self.z[0] = 0"],
 }
 
-_NUMBERS = count()
 
-
-def alike_model(seed: int, is_spoiled: bool) -> tuple[type[Model], str, list[Property]]:
-    """A model of two or three variables, its source, and two properties."""
-    random = Random(seed)
+def alike_model(random: Random, is_spoiled: bool) -> RandomModel:
+    """A model of two or three variables, with the predicates p0 and p1."""
     names = random.sample(sorted(VARIABLES), random.choice([2, 2, 3]))
     rules = []
     for number in range(random.choice([2, 3])):
@@ -166,6 +166,9 @@ def alike_model(seed: int, is_spoiled: bool) -> tuple[type[Model], str, list[Pro
         table = (SPOILED_GUARDS, SPOILED_ACTIONS)[where]
         random.choice(rules)[1 + where].append(random.choice(table[random.choice(names)]))
     lines = [
+        "from functools import reduce",
+        "from operator import and_, or_",
+        "from conclave import *",
         "class M(Model):",
         f"    Node = Range({NODES})",
         "    Word = Record(who=Node, what=Range(2))",
@@ -192,15 +195,22 @@ def alike_model(seed: int, is_spoiled: bool) -> tuple[type[Model], str, list[Pro
     lines += ["    def own(self, i):", f"        return {random.choice(OWN[random.choice(names)])}"]
     for number, claim in enumerate(random.sample(CLAIMS, 4)):
         lines += ["    @temporal", f"    def t{number}(self):", f"        return {claim}"]
-    source = "\n".join(lines) + "\n"
-    file = f"<alike model {next(_NUMBERS)}>"
-    linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
-    scope: dict[str, Any] = {"__name__": "alike_model"}
-    exec("from functools import reduce\nfrom operator import and_, or_\nfrom conclave import *\n", scope)
-    exec(compile(source, file, "exec"), scope)
-    made: type[Model] = scope["M"]
-    scopes = [random.choice([Scope.ALWAYS, Scope.ALWAYS, Scope.QUIESCENT, Scope.STUCK]) for _ in range(2)]
-    return made, source, [Property(f"p{k}", scope, getattr(made, f"p{k}")) for k, scope in enumerate(scopes)]
+    return RandomModel("\n".join(lines) + "\n", ("p0", "p1"))
+
+
+def alike_models(*spoiled: bool) -> st.SearchStrategy[RandomModel]:
+    """Models whose ``is_spoiled`` is one of the arguments."""
+    return strategy_of(lambda random: alike_model(random, random.choice(spoiled)))
+
+
+def scopes() -> st.SearchStrategy[tuple[Scope, Scope]]:
+    scope = st.sampled_from([Scope.ALWAYS, Scope.ALWAYS, Scope.QUIESCENT, Scope.STUCK])
+    return st.tuples(scope, scope)
+
+
+def properties_of(made: RandomModel, where: tuple[Scope, Scope]) -> list[Property]:
+    """The predicates as properties with these scopes. A pruned model may have fewer."""
+    return [replace(one, scope=scope) for one, scope in zip(made.predicates, where, strict=False)]
 
 
 def renamed(model: Model, state: State, to: tuple[int, ...]) -> State:

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import pytest
+from hypothesis import given
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.search.symmetry.normal_terms import NormalTerms
 from conclave.engines.search.symmetry.renaming import cells_of
+from conclave.language.properties import Scope
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.transitions.evaluate_expr import StepEvaluator, evaluate
 from conclave.semantics.transitions.expr import Expr, TooLarge
 from conclave.semantics.transitions.system import CellState, TransitionSystem
-from tests.engines.search.symmetry.alike_models import alike_model
+from tests.engines.search.symmetry.alike_models import alike_models, properties_of, scopes
+from tests.generation.drawing import seeded
+from tests.generation.examples import map_examples
 from tests.random_cases import cases, some
-from tests.random_models import model_of
+from tests.random_models import RandomModel, random_models
 
 MOST = 30
 """States that are looked at."""
@@ -51,21 +55,19 @@ def differences(system: TransitionSystem) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("part", some(range(4), 1))
-def test_random_models(part: int) -> None:
-    looked_at = 0
-    for seed in range(part, cases(240), 4):
-        random = model_of(seed)
+def test_random_models() -> None:
+    def is_looked_at(made: RandomModel) -> bool:
         try:
-            assert differences(compile_model(random.model(), random.predicates)) == [], random
-            looked_at += 1
+            assert differences(compile_model(made.model(), made.predicates)) == []
         except (TooLarge, ModelMistake):  # then nobody is alike
-            pass
-    assert looked_at > 5
+            return False
+        return True
+
+    assert sum(map_examples(is_looked_at, random_models(), seeds=some(range(cases(240)), 15))) > 5
 
 
 @pytest.mark.middle
-def test_models_with_nodes() -> None:
-    for seed in range(cases(80)):
-        made, source, properties = alike_model(seed, seed % 2 == 0)
-        assert differences(compile_model(made(), properties)) == [], source
+@seeded(cases(80))
+@given(alike_models(False, True), scopes())
+def test_models_with_nodes(made: RandomModel, where: tuple[Scope, Scope]) -> None:
+    assert differences(compile_model(made.model(), properties_of(made, where))) == []

@@ -11,12 +11,13 @@ import pytest
 from conclave.base.errors import ModelFault
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.language.model import State
-from conclave.language.properties import Property
+from conclave.language.properties import Property, Scope
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.transitions.system import Instance, TransitionSystem
-from tests.engines.search.symmetry.alike_models import NODES, alike_model, renamed
-from tests.random_cases import cases, some
+from tests.engines.search.symmetry.alike_models import NODES, alike_models, properties_of, renamed, scopes
+from tests.generation.examples import batches, map_examples
+from tests.random_models import RandomModel
 
 MOST = 30
 """States of a model that are looked at."""
@@ -65,21 +66,21 @@ def is_refuted(interpreter: Interpreter, properties: list[Property], to: tuple[i
     )
 
 
-@pytest.mark.parametrize("part", some(range(2), 1))
+@pytest.mark.soundness
 @pytest.mark.parametrize("is_spoiled", [False, True], ids=["alike", "nearly alike"])
-@pytest.mark.sample(1)
-def test_random_models(part: int, is_spoiled: bool) -> None:
-    refused = 0
-    for seed in range(part, cases(32), 2):
-        made, source, properties = alike_model(seed, is_spoiled)
-        model = made()
-        prover = SymmetryProver(compile_model(model, properties), made.Node)  # type: ignore[attr-defined]
-        for to in (EXCHANGE, TURN):
-            if prover.is_symmetry(to):
-                assert not is_refuted(Interpreter(model), properties, to), f"seed {seed}, {to}\n{source}"
-            else:
-                assert is_spoiled, f"seed {seed}, {to}\n{source}"
-                refused += 1
+@batches(4, full=32)
+def test_random_models(is_spoiled: bool, seeds: range) -> None:
+    def count_refusals(made: RandomModel, where: tuple[Scope, Scope]) -> int:
+        model = made.model()
+        properties = properties_of(made, where)
+        prover = SymmetryProver(compile_model(model, properties), made.model_class.Node)
+        proved = [to for to in (EXCHANGE, TURN) if prover.is_symmetry(to)]
+        for to in proved:
+            assert not is_refuted(Interpreter(model), properties, to), to
+        assert is_spoiled or len(proved) == 2
+        return 2 - len(proved)
+
+    refused = sum(map_examples(count_refusals, alike_models(is_spoiled), scopes(), seeds=seeds))
     assert refused or not is_spoiled
 
 

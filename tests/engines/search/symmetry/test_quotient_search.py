@@ -11,14 +11,15 @@ from conclave.engines.search.search import SearchStatus
 from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 from conclave.language.model import Model
-from conclave.language.properties import Property
+from conclave.language.properties import Property, Scope
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
-from tests.engines.search.symmetry.alike_models import alike_model
+from tests.engines.search.symmetry.alike_models import alike_models, properties_of, scopes
 from tests.engines.search.symmetry.raft_election import ForgetfulRaft, RaftElection
-from tests.random_cases import cases, large
+from tests.generation.examples import batches, map_examples
+from tests.random_models import RandomModel
 
 MEMORY, LITTLE = 64 << 20, 12 << 20
 
@@ -85,17 +86,17 @@ def test_a_counterexample_is_a_run_of_the_model(monkeypatch: pytest.MonkeyPatch)
     assert lengths == [len(whole.trace(state)) for state in whole.search.first_violation if state >= 0] != []
 
 
-@pytest.mark.parametrize("part", [0, large(1)])
-def test_random_models(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    reduced = 0
-    for seed in range(part, cases(48), 2):
-        made, source, properties = alike_model(seed, seed % 3 == 0)
-        whole, some = both(made(), properties, monkeypatch, LITTLE)
+@pytest.mark.soundness
+@batches(6, full=48)
+def test_random_models(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+    def is_reduced(made: RandomModel, where: tuple[Scope, Scope]) -> bool:
+        whole, some = both(made.model(), properties_of(made, where), monkeypatch, LITTLE)
         if whole.search.status is SearchStatus.OUT_OF_MEMORY:
-            continue
-        assert told(some) == told(whole), f"seed {seed}\n{source}"
-        reduced += isinstance(some.search, QuotientSearch)
+            return False
+        assert told(some) == told(whole)
         for state in some.search.first_violation:
             if state >= 0:
                 assert len(some.trace(state)) == some.search.level(state)  # replayed by the interpreter
-    assert reduced > 2
+        return isinstance(some.search, QuotientSearch)
+
+    assert sum(map_examples(is_reduced, alike_models(False, False, True), scopes(), seeds=seeds)) > 2
