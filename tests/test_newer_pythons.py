@@ -225,7 +225,6 @@ def test_a_program_may_list_lazy_modules(tmp_path):
 
 
 @pytest.mark.parametrize("iterator", ["cycle([0, 0, 0, 1])", "chain([0, 0], [0, 1])"])
-@pytest.mark.sample(1)
 def test_the_position_of_an_iterator_is_state_of_a_program(tmp_path, iterator):
     text = f"""
         import itertools, time

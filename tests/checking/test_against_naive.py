@@ -102,7 +102,6 @@ def compare_model(
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
-@pytest.mark.sample(1)
 @pytest.mark.soundness
 def test_models_with_random_fairness(name: str) -> None:
     verdicts = [*chain(*map_examples(partial(compare, name), randoms(), seeds=[1, 2]))]

@@ -125,14 +125,12 @@ def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for proof in proofs for wrong in trial.false_certificates(*proof)] == []
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0), ("within an int", 0), ("spread", 1)))
 def test_wider_bounds(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
     assert [*trial.lost_by_a_wider_bound(), *trial.false_beyond_the_horizon()] == []
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["induction", "bdd"])
 def test_the_provers_do_not_just_say_unknown(engine: str, tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"
@@ -141,7 +139,6 @@ def test_the_provers_do_not_just_say_unknown(engine: str, tmp_path: Path) -> Non
     assert check_certificate(path)[1].accepted
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["induction", "bdd", large("pdr"), large("every-n")])
 def test_no_certificate_outlasts_a_violation_beyond_the_horizon(engine: str, tmp_path: Path) -> None:
     trial = Trial("within a range", 0, tmp_path)

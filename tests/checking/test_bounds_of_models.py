@@ -35,7 +35,6 @@ def elections_of_all(n: int) -> int:
 
 
 @pytest.mark.parametrize(("n", "most"), [(3, 5), (4, 14)])
-@pytest.mark.sample(1)
 def test_bully_where_the_lowest_notices(n: int, most: int) -> None:
     # n = 4: 3 + 2 + 1 ELECTIONs, 2 + 1 ANSWERs, 2 COORDINATORs are 11; if node 2 decides before the ELECTION of node 1
     # arrives, it answers and decides once more: 1 ELECTION to the dead and 2 COORDINATORs
@@ -46,7 +45,6 @@ def test_bully_where_the_lowest_notices(n: int, most: int) -> None:
 
 @pytest.mark.parametrize("n", [3, 4])
 @pytest.mark.parametrize("initiators", [large((0,)), (0, 1)])
-@pytest.mark.sample(1)
 def test_a_ring_takes_two_rounds_for_each_election(n: int, initiators: tuple[int, ...]) -> None:
     # who is told before it has noticed holds none
     assert all_messages(Ring(n=n, initiators=initiators)) == [2 * n, 2 * n * len(initiators)]

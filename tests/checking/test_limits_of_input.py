@@ -36,7 +36,6 @@ def nested(operator, depth):
     return Nested
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "operator", [lambda p, q: next_(q), lambda p, q: q & p, large(lambda p, q: p | q), large(implies)]
 )
@@ -101,7 +100,6 @@ def test_deep_methods_and_those_beyond_the_limit(shape, tmp_path):
     ],
     ids=len,
 )
-@pytest.mark.sample(1)
 def test_huge_loops(body, tmp_path):
     with pytest.raises(ModelMistake, match=r"loops.py:\d+:\d+: loops within each other have \d+ turns"):
         checked(indent(f"{body}\n", " " * 8), tmp_path / "loops.py")

@@ -102,7 +102,6 @@ def test_shipped_models(name: str) -> None:
     assert_no_run_is_lost(find_model(name))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", some([*BORDERS], 2))
 def test_models_at_the_borders(kind: str) -> None:
     assert_no_run_is_lost(RandomModel(border_case(kind, 1).source, ()).model_class)

@@ -76,7 +76,6 @@ def source(bound: str) -> str:
 
 
 @pytest.mark.parametrize("bound", BOUNDS)
-@pytest.mark.sample(1)
 def test_unknown_if_the_bound_ends_every_run_before_the_goal(bound):
     run = check(define(source(bound))["Tries"], engine="explorer", needed=5)
     linear = [f"p{k}" for k, claim in enumerate(OWED) if not claim.startswith("recoverable")]
@@ -85,7 +84,6 @@ def test_unknown_if_the_bound_ends_every_run_before_the_goal(bound):
 
 
 @pytest.mark.parametrize(("bound", "breaks"), list(product(BOUNDS, (False, True))))
-@pytest.mark.sample(2)
 def test_unknown_exactly_if_wider_bounds_would_not_help(bound, breaks):
     run = check(define(source(bound))["Tries"], engine="explorer", breaks=breaks)
     for k, claim in enumerate((*OWED, *NOT_OWED)):

@@ -41,7 +41,6 @@ GROWING = [
 CLAIMS = ["{size} < {limit}", "{size} / {limit} < 1", "{size} % {limit} == {size}"]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "induction", "pdr", "bdd"])
 def test_a_search_with_too_small_sizes_proves_nothing(engine):
     rng = Random(engine)

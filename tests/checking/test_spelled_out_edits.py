@@ -80,7 +80,6 @@ GROWING = {
 }
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("body", GROWING.values(), ids=GROWING)
 def test_a_number_that_grows_is_bounded_where_it_is_increased(run, body):
     source = f"{HEAD}class M(Model):\n    Node = Range(2){body}"

@@ -121,7 +121,6 @@ def test_an_image_may_leave_the_only_state_of_the_abstract_model():
 
 
 @pytest.mark.parametrize("engine", ["bmc", "induction", "simulate"])
-@pytest.mark.sample(1)
 @seeded(4)
 @given(strategy_of(random_case))
 def test_other_engines_agree(engine, case):

@@ -24,7 +24,6 @@ class Sample(Model):
 """
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("names", [names for k in (1, 2, 3) for names in combinations(NAMES, k)])
 @pytest.mark.parametrize("flag", ["--show", "--hide"])
 def test_choice(tmp_path: Path, capsys: pytest.CaptureFixture[str], flag: str, names: tuple[str, ...]) -> None:

@@ -59,7 +59,6 @@ def diff(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
     return compare
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("before", "after", "how"),
     [
@@ -75,7 +74,6 @@ def test_a_proof_says_how_it_is_known(diff: Diff, before: str, after: str, how: 
     assert status == EXIT_OK and how in out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("before", "after", "shown"),
     [

@@ -109,7 +109,6 @@ def raise_limit(files: dict[str, str]) -> None:
 
 
 @pytest.mark.parametrize("layout", some([*LAYOUTS], 4))
-@pytest.mark.sample(1)
 def test_a_change_is_found(
     layout: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -175,7 +174,6 @@ def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: py
     assert "small: holds → violated in 3 steps" in capsys.readouterr().out
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("now", "status", "words"),
     [

@@ -62,7 +62,6 @@ MODELS = {
 
 @pytest.mark.parametrize(("read", "old", "new"), [("file", "6", "9"), ("import", "9", "6")])
 @pytest.mark.parametrize("model", some([*MODELS], 1))
-@pytest.mark.sample(1)
 def test_each_version_reads_its_own_files(model, read, old, new, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.syspath_prepend(tmp_path)

@@ -63,7 +63,6 @@ def check(*words: str) -> int:
         ("    leads = ", '    claims = ("agreement", "validity")\n    leads = ', "uniqueness"),
     ],
 )
-@pytest.mark.sample(1)
 def test_a_lost_property_is_a_difference(old: str, new: str, lost: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert check("--record") == EXIT_OK
     Path("first.py").write_text(MODEL.replace(old, new))

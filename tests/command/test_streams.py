@@ -31,7 +31,6 @@ def suite(folder: Path) -> Path:
 
 
 @pytest.mark.parametrize(("model", "status"), [("chang-roberts n=3", 0), (f"{COIN}:Greedy n=3", 1)])
-@pytest.mark.sample(1)
 def test_a_reader_that_goes_away_changes_neither_reports_nor_the_status(
     tmp_path: Path, model: str, status: int
 ) -> None:

@@ -20,7 +20,6 @@ from conclave.command.main import main
         ("run paxos n=2 --property uniqueness", "note: not claimed by the model: uniqueness", '"not_claimed": ["uniq'),
     ],
 )
-@pytest.mark.sample(1)
 def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixture[str]) -> None:
     main(command.split())
     text = capsys.readouterr().out

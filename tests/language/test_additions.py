@@ -70,7 +70,6 @@ def test_the_inspection_finds_known_additions():
 
 
 @pytest.mark.parametrize(("base", "name"), some(OF_ENVIRONMENT, 5), ids=lambda one: getattr(one, "__name__", one))
-@pytest.mark.sample(2)
 def test_a_gained_name_of_the_environment_is_free(base, name):
     for role, body in ROLES.items():
         model = bound(derive(base, body, name))

@@ -64,7 +64,6 @@ def test_a_paused_node_handles_its_timer_late() -> None:
     "environment",
     [{"drift": 2}, {"drift": UNLIMITED}, {"pauses": 1}, large({"pauses": UNLIMITED, "drift": 1, "crashes": 1})],
 )
-@pytest.mark.sample(1)
 def test_all_engines_agree(environment: dict[str, Any]) -> None:
     model = Alarms(n=2, **environment)
     assert not difference(model, [], most=300)[0]

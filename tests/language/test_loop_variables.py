@@ -70,7 +70,6 @@ def checked(tmp_path, body, starved=0, top="", bottom="", **options):
 
 
 @pytest.mark.parametrize("loop", some(BOUND_IN_TIME, 4))
-@pytest.mark.sample(1)
 def test_an_atom_has_the_value_of_its_iteration(tmp_path, loop):
     for predicate, starved in zip(PREDICATES, (0, 1, 0, 1), strict=True):
         assert "all are served" in checked(tmp_path, loop.replace("PREDICATE", predicate), starved).violated
@@ -78,7 +77,6 @@ def test_an_atom_has_the_value_of_its_iteration(tmp_path, loop):
 
 
 @pytest.mark.parametrize("loop", BOUND_TOO_LATE)
-@pytest.mark.sample(2)
 def test_a_function_of_a_finished_iteration_is_refused_and_the_remedy_works(tmp_path, loop):
     with pytest.raises(ModelMistake, match="last iteration") as caught:
         checked(tmp_path, loop.replace("PREDICATE", PREDICATES[0]))

@@ -76,7 +76,6 @@ def test_the_inspection_finds_steps_and_hooks():
 
 
 @pytest.mark.parametrize("role", ["rule", "fault"])
-@pytest.mark.sample(1)
 def test_a_method_as_an_own_step_changes_nothing_or_is_reported(role):
     for base, name in METHODS:
         try:

@@ -83,7 +83,6 @@ def test_a_link_fails_in_one_direction() -> None:
         large({"links": Topology.ANY, "broken_links": 1}),
     ],
 )
-@pytest.mark.sample(1)
 def test_as_many_states_as_the_interpreter_finds(faults: dict[str, Any]) -> None:
     expected = breadth_first.search(Interpreter(Greeting(n=3, **faults)), (), 100_000)
     figures = check(Greeting(n=3, **faults)).figures

@@ -165,7 +165,6 @@ class Replicas(Model):
     ],
     ids=lambda model: str(model.parameters),
 )
-@pytest.mark.sample(2)
 def test_compiled_steps_match_the_interpreter(model: Model) -> None:
     problem, figures = difference(model, invariants_of(model), most=300)
     assert not problem

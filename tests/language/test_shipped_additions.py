@@ -53,7 +53,6 @@ def test_every_gained_name_has_a_case():
 
 
 @pytest.mark.parametrize(("module", "class_name", "name", "parameters"), some(CASES, 3))
-@pytest.mark.sample(1)
 def test_a_subclass_keeps_its_own_name(module, class_name, name, parameters):
     base = getattr(importlib.import_module(f"conclave.models.{module}"), class_name)
     for role in ("variable", "rule", "parameter"):

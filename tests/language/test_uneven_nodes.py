@@ -49,7 +49,6 @@ class Waiting(Election):
 
 
 @pytest.mark.parametrize("words", [["n=2", "patience=3,1"], ["n=2", "hangs=1"], ["n=2", "cut_links=1", "patience=1"]])
-@pytest.mark.sample(1)
 def test_compiled_as_interpreted(words: list[str]) -> None:
     model = Waiting(**parse_parameters(Waiting, words))
     problem, figures = difference(model, invariants_of(model), most=150)

@@ -83,7 +83,6 @@ def test_nothing_to_notice_while_the_leader_lives() -> None:
         {"n": 2, "crashes": 1, "duplicates": UNLIMITED},
     ],
 )
-@pytest.mark.sample(2)
 def test_all_holds_while_nodes_stay_down(given: dict[str, Any]) -> None:
     assert refuted(Bully(**given)) == set()
 

@@ -38,7 +38,6 @@ def test_every_mutant_is_in_the_table_once(family: str) -> None:
 
 
 @pytest.mark.parametrize("family", [large(family) if family == "lamport" else family for family in CAUGHT])
-@pytest.mark.sample(1)
 def test_without_the_mistake_it_holds(family: str) -> None:
     """What is caught with a configuration of a suite is expected to hold there, and checked by default."""
     asked: dict[str, tuple[Any, set[str]]] = {}
@@ -103,7 +102,6 @@ def sampled_mutants() -> list[Catch]:
 
 
 @pytest.mark.parametrize("catch", sampled_mutants(), ids=title)
-@pytest.mark.sample(5)
 def test_caught(catch: Catch) -> None:
     asked = [] if catch.violates == NO_MODEL_ERROR.name else [catch.violates]
     demand_caught(run_engine(Request(catch.model(), catch.name, asked, MEMORY, threads=1)), catch)

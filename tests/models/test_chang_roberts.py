@@ -35,7 +35,6 @@ def one_order(n: int) -> tuple[int, ...]:
 
 
 @pytest.mark.parametrize("n", EVERY_ORDER)
-@pytest.mark.sample(1)
 def test_size_over_every_order(n: int) -> None:
     run = run_of(ChangRoberts(n=n), "uniqueness", "validity", "agreement", "no stuck state")
     assert run.holds
@@ -45,7 +44,6 @@ def test_size_over_every_order(n: int) -> None:
 
 
 @pytest.mark.parametrize("n", [n for n in ONE_ORDER if n < 13 or random_cases.is_full])
-@pytest.mark.sample(1)
 def test_size_in_one_order(n: int) -> None:
     run = run_of(ChangRoberts(n=n, identities=one_order(n)), "uniqueness", "agreement")
     assert run.holds
@@ -57,7 +55,6 @@ def test_size_in_one_order(n: int) -> None:
 
 
 @pytest.mark.parametrize("n", [3, 4, 5])
-@pytest.mark.sample(1)
 def test_the_announcement_goes_round_once(n: int) -> None:
     """With links that keep order the announcement travels alone: n more states and n more steps in every order."""
     states, transitions, _, terminal = EVERY_ORDER[n]
@@ -80,7 +77,6 @@ def messages(n: int, identities: tuple[int, ...], announcement: bool) -> int:
 
 
 @pytest.mark.parametrize("n", [2, 3, 4])
-@pytest.mark.sample(1)
 def test_messages_as_in_the_paper(n: int) -> None:
     """If all stand: n(n + 1)/2 at worst, 2n - 1 at best, n·H_n on average, and n more for the announcement."""
     counts = [messages(n, order, False) for order in permutations(range(1, n + 1))]
@@ -110,7 +106,6 @@ def test_faults_at_zero_cost_nothing() -> None:
     "faults",
     [{"crashes": 1}, {"crashes": 2, "restarts": 2}, {"losses": UNLIMITED}, {"duplicates": 2}, {"wrong_suspicions": 1}],
 )
-@pytest.mark.sample(2)
 def test_never_two_leaders_and_never_a_smaller_one(faults: dict[str, int], order: Order, announcement: bool) -> None:
     model = ChangRoberts(n=3, order=order, announcement=announcement, **faults)
     assert not refuted(model, "uniqueness", "validity")

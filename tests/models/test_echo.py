@@ -53,7 +53,6 @@ def test_every_network_of_three_nodes() -> None:
         {"n": 4, "edges": (0, 1, 1, 2, 2, 0, 2, 3), "identities": (2, 3, 1, 4)},
     ],
 )
-@pytest.mark.sample(1)
 def test_all_holds_in_any_shape(given: dict[str, Any]) -> None:
     assert not refuted(Echo(**given))
 

@@ -48,7 +48,6 @@ def test_identities_must_be_a_permutation(given: dict[str, Any], words: str | No
         2,
     ),
 )
-@pytest.mark.sample(1)
 def test_never_two_leaders_and_never_a_smaller_one(election: type[BothWays], faults: dict[str, Any]) -> None:
     assert not refuted(election(n=3, identities=(1, 3, 2), **faults), "uniqueness", "validity")
 

@@ -25,7 +25,6 @@ def ends_of_first_draw(model: ItaiRodeh, numbers: Sequence[int]) -> set[tuple[in
 
 
 @pytest.mark.parametrize(("n", "numbers"), [(2, 2), (2, 3), (3, 2), large(3, 3)])
-@pytest.mark.sample(1)
 def test_the_highest_number_leads_if_nobody_else_has_it(n: int, numbers: int) -> None:
     for drawn in product(range(1, numbers + 1), repeat=n):
         highest = [i for i in range(n) if drawn[i] == max(drawn)]
@@ -43,7 +42,6 @@ def test_the_highest_number_leads_if_nobody_else_has_it(n: int, numbers: int) ->
         large({"n": 5}),
     ],
 )
-@pytest.mark.sample(2)
 def test_only_infinitely_many_ties_prevent_termination(given: dict[str, int]) -> None:
     run = run_of(ItaiRodeh(**given))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {
@@ -79,7 +77,6 @@ def test_order_is_needed_from_three_numbers_on() -> None:
         {"n": 3, "crashes": 2, "restarts": 2},
     ],
 )
-@pytest.mark.sample(2)
 def test_never_two_leaders(given: dict[str, Any]) -> None:
     assert not refuted(ItaiRodeh(**given), "uniqueness")
 

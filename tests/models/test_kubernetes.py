@@ -10,7 +10,6 @@ from tests.models.verdicts import refuted
 from tests.random_cases import large
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("drift", [0, 1])
 @pytest.mark.parametrize(("renew", "retry"), [(2, 1), large(3, 1), large(3, 2)])
 def test_a_lease_has_to_outlast_retry_period_and_renew_deadline(renew: int, retry: int, drift: int) -> None:

@@ -105,7 +105,6 @@ def test_a_total_order_leaves_one_leader_and_followers(given: dict[str, int]) ->
         large({"n": 2, "crashes": 1, "restarts": 1, "order": ANY, "duplicates": 1}),
     ],
 )
-@pytest.mark.sample(1)
 def test_with_perfect_time_outs_everything_holds(given: dict[str, Any]) -> None:
     run = run_of(Lamport(**given))
     assert run.holds
@@ -128,7 +127,6 @@ def test_clocks_that_count_on_never_make_two_leaders() -> None:
         ({"n": 3, "losses": 1}, "agreement"),
     ],
 )
-@pytest.mark.sample(1)
 def test_what_the_assumptions_are_needed_for(given: dict[str, int], broken: str) -> None:
     assert length_of_refutation(Lamport(**given), broken) > 0
 

@@ -11,7 +11,6 @@ from tests.models.verdicts import length_of_refutation, refuted
 
 @pytest.mark.parametrize("margin", [0, 1, 2])
 @pytest.mark.parametrize("drift", [0, 1, 2, 3])
-@pytest.mark.sample(2)
 def test_two_lead_only_if_clocks_drift_by_more_than_the_margin(drift: int, margin: int) -> None:
     is_refuted = bool(refuted(Lease(n=2, duration=4, margin=margin, drift=drift), "uniqueness"))
     assert is_refuted == (drift > margin)

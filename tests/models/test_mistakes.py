@@ -32,7 +32,6 @@ def right(mistake: Any) -> type[Model]:
 @pytest.mark.parametrize(
     "name", [large(name) if name in ON_PAGE or name in LARGEST else name for name in shipped_mistakes()]
 )
-@pytest.mark.sample(1)
 def test_a_mistake_shows(name: str) -> None:
     mistake: Any = find_model(name)
     assert length_of_refutation(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows) > 0
@@ -51,7 +50,6 @@ def right_models() -> Iterator[Any]:
 
 
 @pytest.mark.parametrize("mistake", list(right_models()))
-@pytest.mark.sample(1)
 def test_the_right_model_holds(mistake: Any) -> None:
     model = right(mistake)(**parameters_from_keywords(mistake, mistake.where))
     assert run_of(model, mistake.shows).verdict(mistake.shows).outcome is Outcome.HOLDS

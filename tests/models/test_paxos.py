@@ -28,7 +28,6 @@ def test_messages_of_an_elected_proposer(n: int) -> None:
         {"n": 2, "elected": True, "wrong_suspicions": 1},
     ],
 )
-@pytest.mark.sample(1)
 def test_an_elected_proposer_decides(given: dict[str, Any]) -> None:
     assert refuted(Paxos(**given)) == set()
 

@@ -15,7 +15,6 @@ FAULTS: dict[str, Any] = {"partitions": UNLIMITED, "crashes": 1, "restarts": 1}
 
 @pytest.mark.parametrize("fencing", [True, False])
 @pytest.mark.parametrize("replication", Replication)
-@pytest.mark.sample(1)
 def test_fencing_is_for_one_primary_and_a_quorum_for_its_writes(replication: Replication, fencing: bool) -> None:
     expected = set() if fencing else {"uniqueness"}
     if replication is Replication.ASYNCHRONOUS:

@@ -23,7 +23,6 @@ from tests.random_cases import large
         ({"n": 3, "early_timeouts": 1, "prevote": True, "spread": 4}, 24379),
     ],
 )
-@pytest.mark.sample(1)
 def test_as_many_states_as_tlc_counts(given: dict[str, Any], states: int) -> None:
     """For a model of the same election in TLA+, written apart from this one."""
     figures = run_of(Raft(**given), "uniqueness").figures

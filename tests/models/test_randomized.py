@@ -66,7 +66,6 @@ def test_rounds_drift_apart_by_one_at_most(order: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("given", [{"n": 2, "numbers": 4}, {"n": 3}, {"n": 3, "numbers": 3}, {"n": 3, "order": ANY}])
-@pytest.mark.sample(1)
 def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) -> None:
     run = run_of(Randomized(**given))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {
@@ -94,7 +93,6 @@ def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) ->
         ({"n": 2, "numbers": 3, "duplicates": 1, "order": ANY, "rounds": 3}, "uniqueness"),
     ],
 )
-@pytest.mark.sample(2)
 def test_what_the_assumptions_are_needed_for(given: dict[str, Any], broken: str) -> None:
     assert length_of_refutation(Randomized(**given), broken) > 0
 

@@ -9,7 +9,6 @@ from tests.models.verdicts import length_of_refutation, refuted
 
 
 @pytest.mark.parametrize("stores", [1, 2, 3, 4])
-@pytest.mark.sample(1)
 def test_a_node_leads_if_the_stores_cannot_be_split(stores: int) -> None:
     """Two nodes can have half of the stores each if their number is even."""
     assert refuted(Redlock(n=2, stores=stores)) == (set() if stores % 2 else {"termination", "recovery"})

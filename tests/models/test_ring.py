@@ -26,7 +26,6 @@ def test_an_election_goes_round_twice(n: int, removal: Removal) -> None:
 
 
 @pytest.mark.parametrize(("n", "initiators"), [(3, (0, 1)), (3, (0, 1, 2)), (4, (0, 2))])
-@pytest.mark.sample(1)
 def test_each_initiator_costs_as_much(n: int, initiators: tuple[int, ...]) -> None:
     """Unless it hears of the result of another one before it has noticed."""
     assert fewest_and_most(Ring(n=n, initiators=initiators)) == (2 * n, 2 * n * len(initiators))
@@ -47,7 +46,6 @@ def test_a_node_alone_sends_nothing() -> None:
         {"n": 3, "losses": 1},
     ],
 )
-@pytest.mark.sample(2)
 def test_all_holds_where_no_message_is_missed(given: dict[str, Any]) -> None:
     """Or where time-outs or somebody else's election make up for it."""
     assert refuted(Ring(**given)) == set()

@@ -44,12 +44,10 @@ def scope_of_check(one: Published, memory: int, **options: Any) -> str:
 
 
 @pytest.mark.parametrize("one", some(PUBLISHED, 8), ids=name_of)
-@pytest.mark.sample(2)
 def test_in_memory(one: Published) -> None:
     assert "from disk" not in scope_of_check(one, MEMORY)
 
 
 @pytest.mark.parametrize("one", some(PUBLISHED, 5), ids=name_of)
-@pytest.mark.sample(1)
 def test_from_disk(one: Published, tmp_path: Path) -> None:
     assert "from disk" in scope_of_check(one, SMALL, disk=tmp_path)

@@ -41,7 +41,6 @@ def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
     return any(one.after in RELEASES[RELEASES.index(release) :] for one in found)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
 def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
@@ -62,7 +61,6 @@ def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:
     assert main(["run", str(HERE / "2360ba6" / "durations.py"), "--property", "uniqueness"]) == EXIT_OK
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("release", RELEASES)
 def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
     """``conclave check`` holds the present suites against the models, so only what they lack is searched here."""

@@ -40,7 +40,6 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
     exec((kept / "imports.txt").read_text(), {})
 
 
-@pytest.mark.sample(1)
 def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -67,7 +66,6 @@ def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
 
 
 @pytest.mark.parametrize("certificate", [name if name in OLDEST_OF_EACH_KIND else large(name) for name in CERTIFICATES])
-@pytest.mark.sample(2)
 def test_a_certificate_is_accepted(certificate: str) -> None:
     """By a process of its own, as for users: Z3 may write the same formula in another order after others."""
     path = HERE / certificate
@@ -98,7 +96,6 @@ def as_if_large_and_begun(seconds: float, folder: Path, monkeypatch: pytest.Monk
 
 @pytest.mark.parametrize("kind", CHECKPOINTS)
 @pytest.mark.parametrize("is_large", [False, True])
-@pytest.mark.sample(4)
 def test_a_checkpoint_is_resumed(
     kind: str, is_large: bool, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -119,7 +116,6 @@ def test_a_checkpoint_is_resumed(
 
 @pytest.mark.parametrize("kind", CHECKPOINTS)
 @pytest.mark.parametrize("begun", [-1000, 10])
-@pytest.mark.sample(4)
 def test_a_checkpoint_of_a_changed_model_is_refused(
     kind: str, begun: int, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

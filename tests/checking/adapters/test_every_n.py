@@ -110,7 +110,6 @@ def test_a_quorum_that_is_too_small_from_six_nodes_on_is_not_proved() -> None:
     assert ":34:17 depends on a count" in verdict.reason
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "statement",
     [
@@ -160,7 +159,6 @@ def check_small(statements: list[str], names: list[str], declaration: str = "", 
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
-@pytest.mark.sample(1)
 def test_a_false_claim_gets_the_counterexample_with_the_fewest_nodes(seed: int) -> None:
     n = Random(seed).choice([2, 3, 4])
     queue = "log = Var(Fifo(bool, capacity=4))" * (seed % 2)  # no lemmas are guessed for queues
@@ -179,7 +177,6 @@ def test_false_liveness_gets_a_counterexample_instead_of_the_advice_to_write_a_m
 
 
 @pytest.mark.parametrize("seed", range(cases(16)))
-@pytest.mark.sample(1)
 def test_a_refusal_names_the_line_of_every_obstacle(seed: int) -> None:
     random = Random(seed)
     change = random.choice(["found.add(i)", "found.discard(i)", "found.update({i})"])

@@ -76,7 +76,6 @@ SHIPPED: Mapping[str, tuple[AnyModel, int]] = {
 
 
 @pytest.mark.parametrize("title", some([*SHIPPED], 3))
-@pytest.mark.sample(1)
 def test_reported_violations_are_real(title: str) -> None:
     model, least = SHIPPED[title]
     assert compare(model) >= least
@@ -86,7 +85,6 @@ EASY = [catch for name in ("chang-roberts", "itai-rodeh", "randomized") for catc
 
 
 @pytest.mark.parametrize("catch", some(EASY, 7), ids=lambda catch: catch.name)
-@pytest.mark.sample(2)
 def test_mutants_are_caught(catch: Catch) -> None:
     run = simulated(catch.model(), catch.violates)
     assert run.verdict(catch.violates).outcome is Outcome.VIOLATED

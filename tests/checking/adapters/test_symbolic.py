@@ -40,7 +40,6 @@ from tests.random_cases import cases, some
 @pytest.mark.parametrize(
     "model", [Greedy(n=2), Greedy(n=3), Counter(most=4), Counter(most=4, slack=1), ChangRoberts(n=2, crashes=1)]
 )
-@pytest.mark.sample(1)
 def test_the_same_verdicts_and_lengths(model: Model) -> None:
     explored = run_engine(Request(model, "model", [], 256 << 20))
     searched = run_engine(Request(model, "model", [], options={"depth": 8}), "bmc")
@@ -129,7 +128,6 @@ def compare(name: str, rng: Random) -> list[Outcome]:
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
-@pytest.mark.sample(1)
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
     outcomes = map_examples(partial(compare, name), randoms(), seeds=range(1, 1 + cases(3)))
     assert Outcome.VIOLATED in chain(*outcomes)

@@ -151,7 +151,6 @@ def verdict_of(model, name, engine="explorer", **request):
     return simplify_traces(from_bytes(to_bytes(run), lambda: model)).verdict(name)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("term", "bound"), TERMS)
 def test_a_duel_never_ends(draft, term, bound):
     model = draft(DUEL, term=term, bound=bound)
@@ -179,7 +178,6 @@ ENDINGS = [
 ]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("ending", "last"), some(list(product(ENDINGS, [7, 300, 10**6])), 8))
 def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last):
     body, blanks = ending
@@ -187,7 +185,6 @@ def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last)
     assert verdict_of(model, "termination").outcome is HOLDS
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "blanks",
     [
@@ -201,7 +198,6 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
     assert verdict_of(draft(DUEL, **blanks), "termination").outcome is VIOLATED
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "blanks",
     [
@@ -218,7 +214,6 @@ def test_a_loop_without_a_proof_is_unknown(draft, blanks):
     assert "can be repeated" in verdict.trace.remark
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
 def test_an_invariant_fails_beyond_the_bound(draft, terms, gap):
     claim = f"self.term[0] - self.term[1] < {gap}"
@@ -341,7 +336,6 @@ CHOICE = """
 """
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("term", "choices"), [("int", 4), ("Range(6)", 6)])
 @pytest.mark.parametrize("name", ["termination", "no stuck state"])
 def test_a_run_is_not_stuck_because_the_range_of_a_parameter_ends(draft, term, choices, name):

@@ -37,7 +37,6 @@ def decide(model: Model, name: str, engine: str, certificate: Path | None = None
     return verdict
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", [*DEAD, *OTHERS])
 def test_lemmas_prove_nothing_by_a_limit(family: type[Model], far: int, tmp_path: Path) -> None:
@@ -57,14 +56,12 @@ def test_no_other_engine_proves_the_false_claims(family: type[Model], engine: st
         assert decide(family(), "close", engine).outcome is not Outcome.HOLDS
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", BOUNDED)
 def test_a_bound_ends_no_run_for_every_n(family: type[Model], far: int) -> None:
     assert decide(family(far=far), "goal", "every-n").outcome is not Outcome.HOLDS
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("family", [*BOUNDED, models.BoundedMessage])
 def test_an_invariant_that_needs_a_range_holds_only_up_to_the_horizon(family: type[Model], tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"
@@ -81,7 +78,6 @@ def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> Non
     assert not [*tmp_path.iterdir()]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("path", STORED, ids=lambda path: path.stem)
 def test_a_stored_certificate_of_a_false_claim_is_refused(path: Path) -> None:
     _, check = check_certificate(path, f"{models.__file__}:{path.stem.partition('-')[0]}")
@@ -134,7 +130,6 @@ class FinishesBeforeABound(Finishes):
         self.tries += 1
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("family", "engine", "has_horizon"),
     [
@@ -203,7 +198,6 @@ def test_a_proof_for_a_small_int_is_not_taken_for_a_bug() -> None:
     assert "close" in run_engine(Request(Grows(), properties=["close", "goal"]), "induction").violated
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("domain", "value"), [(bool, True), (Range(3), 2), (Literal["no", "yes"], "yes")])
 def test_a_variable_may_have_the_name_of_a_flag_of_the_environment(domain: object, value: object) -> None:
     class Named(Finishes):

@@ -96,7 +96,6 @@ SAME_RUNS = {
 """What other compilers may make of a model, written as models."""
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("written", some([*SAME_RUNS], 3))
 def test_how_a_step_is_compiled_makes_no_difference(
     written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

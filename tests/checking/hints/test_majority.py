@@ -38,7 +38,6 @@ def check_election(quorum: str, n: int, declaration: str = ""):
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
-@pytest.mark.sample(1)
 def test_the_suggested_declaration_cures_the_property(seed: int) -> None:
     random = Random(seed)
     n = random.choice([2, 3, 4])

@@ -122,7 +122,6 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
     assert run.verdict("termination").reason.startswith("out of time after all states were found")
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["explorer", "auto"])
 def test_the_time_may_end_at_any_call_after_the_search(engine, monkeypatch) -> None:
     """The alarm strikes at the k-th call of a function, and again and again, as it does on a busy machine."""
@@ -173,7 +172,6 @@ def test_random_runs_do_not_spend_their_time_on_sizes_that_are_too_small() -> No
     assert len(run.verdict("low").trace) == 6
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("engine", "changes", "cause", "method"),
     [

@@ -44,7 +44,6 @@ class AllStand(ChangRoberts):
 
 
 @pytest.mark.parametrize("n", [3, 4, large(5)])
-@pytest.mark.sample(1)
 def test_chang_roberts_over_all_orders(n: int) -> None:
     # worst: all stand, against the ring's direction in ascending order (CACM 22(5), 1979); best: the largest alone
     assert bounds_entry(counted(ChangRoberts(n=n)))["messages"] == [n, n * (n + 1) // 2]

@@ -51,7 +51,6 @@ def is_always(found: Average, value: Fraction | int) -> bool:
 
 
 @pytest.mark.parametrize(("n", "numbers"), [(2, 2), (2, 5), (3, 2), (3, 4)])
-@pytest.mark.sample(1)
 def test_round_probability_matches_the_formula(n: int, numbers: int) -> None:
     found = chances("randomized", n=n, numbers=numbers)
     decides = n * sum(Fraction(v - 1, numbers) ** (n - 1) / numbers for v in range(1, numbers + 1))
@@ -89,7 +88,6 @@ class Synchronous(Model):
 @pytest.mark.parametrize(
     ("n", "numbers", "rounds"), [(3, 2, "4/3"), (3, 3, "9/8"), (4, 2, "2"), (5, 2, "16/5"), (6, 2, "16/3")]
 )
-@pytest.mark.sample(2)
 def test_rounds_of_the_synchronous_ring(n: int, numbers: int, rounds: str) -> None:
     found = chances(Synchronous, "is_over", n=n, numbers=numbers)
     assert is_always(average(found, "rounds"), Fraction(rounds))
@@ -120,7 +118,6 @@ class Stabilizing(Model):
 
 
 @pytest.mark.parametrize(("n", "rounds"), [(3, "4/3"), (5, "16/5"), (7, "48/7")])
-@pytest.mark.sample(1)
 def test_a_ring_stabilizes_as_soon_as_published(n: int, rounds: str) -> None:
     found = average(chances(Stabilizing, "is_stable", n=n), "rounds")
     assert (found.least, found.most) == (Value.exactly(0), Value.exactly(Fraction(rounds)))

@@ -129,7 +129,6 @@ def test_a_replay_never_contradicts_the_explorer(seeds, tmp_path_factory):
     assert all(map_examples(compare, randoms(), seeds=seeds))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("term", ["int", middle("Range(4)")])
 @pytest.mark.parametrize(
     ("body", "name", "wrong", "right"),

@@ -161,7 +161,6 @@ BUDGETS = {"crash": "crashes", "lose": "losses", "suspect_wrongly": "wrong_suspi
 @pytest.mark.parametrize(
     "name", [large(n) if n.startswith(("raft", "zoo", "paxos")) else n for n in shipped_mistakes()]
 )
-@pytest.mark.sample(1)
 def test_a_mistake_needs_each_fault_that_is_shown(name: str) -> None:
     """With one fault less than the run has, a complete search finds no violation, or else *Why* says so."""
     mistake: Any = find_model(name)

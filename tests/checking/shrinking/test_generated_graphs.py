@@ -96,7 +96,6 @@ ENGINES = ("explorer", "simulate", "bmc")
 
 
 @pytest.mark.parametrize("seed", range(cases(90)))
-@pytest.mark.sample(2)
 def test_a_lasso_has_the_fewest_faults(seed: int) -> None:
     def tempts(tables: Tables) -> bool:
         """One slip leads to a place where runs end, so the shortest lasso tends to have it needlessly."""
@@ -112,7 +111,6 @@ def test_a_lasso_has_the_fewest_faults(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(cases(90)))
-@pytest.mark.sample(2)
 def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
     helped = (t for t in random_tables(seed) if t.reached(SLIPS).get(GOAL) != t.reached(seed % 2).get(GOAL))
     tables = next(t for t in helped if (GOAL in t.reached(seed % 2)) == (seed % 4 < 2))
@@ -130,7 +128,6 @@ def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(cases(64)))
-@pytest.mark.sample(2)
 def test_strong_fairness_is_named_if_it_helps(seed: int) -> None:
     helps = seed % 2 == 0
     tables = next(t for t in random_tables(seed) if t.can_miss_goal(0) and t.can_miss_goal(SLIPS, True) != helps)

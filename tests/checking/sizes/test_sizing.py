@@ -97,7 +97,6 @@ def all_states(model):
 
 
 @pytest.mark.parametrize("seed", range(4))
-@pytest.mark.sample(1)
 def test_found_sizes_change_no_verdict_and_no_count(seed):
     chance = random.Random(seed)
     shape = ([FIFO, ANY][seed % 2], seed // 2, chance.randrange(1, 7), chance.choice([-7, -1, 2, 9]))
@@ -115,7 +114,6 @@ def test_an_open_link_is_never_too_full_to_duplicate(order):
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "simulate"])
-@pytest.mark.sample(1)
 def test_other_engines_find_sizes_too(engine):
     run = check(burst(count=5), engine=engine, properties="not all")
     assert len(run.violated["not all"].trace) >= 10
@@ -366,7 +364,6 @@ class Late(Model):
         return eventually_always(self.small)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", [name for name in engines() if name not in ("every-n", "auto", "simulate")])
 def test_no_engine_proves_what_holds_of_small_sizes_alone(engine):
     for name in ("small", "short", "stays small"):

@@ -63,7 +63,6 @@ def advice(model, states: int = 30_000) -> tuple[str, int]:
 
 
 @pytest.mark.parametrize(("declaration", "statement", "start", "sizes"), GROWING)
-@pytest.mark.sample(1)
 def test_the_suggested_bound_ends_the_growth(declaration: str, statement: str, start: str, sizes: dict) -> None:
     text, _ = advice(resized(model_class(declaration, statement)(), sizes))
     assert text.startswith(start) and "give more" not in text
@@ -105,7 +104,6 @@ def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int,
 
 
 @pytest.mark.parametrize("seed", range(4))
-@pytest.mark.sample(1)
 def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
     random = Random(seed)
     limit = 100 * random.randrange(300, 900)  # too many states for one slice of the search

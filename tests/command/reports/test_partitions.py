@@ -79,7 +79,6 @@ def test_long_partitions_get_narrow_labels() -> None:
         assert wrap_partition_labels((cut,), 24, most) == {cut: lines}
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("n", [2, 3, 5, 6])
 def test_every_view_names_the_sides_that_the_step_separates(n: int) -> None:
     model = Hasty(n=n, partitions=1)

@@ -319,7 +319,6 @@ def test_holding_verdict_states_its_scope(capsys: pytest.CaptureFixture[str], tm
     assert "A run with the most messages" in page
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", [1, 2])
 def test_the_diagram_can_be_saved_alone(chromium: Browser, tmp_path: Path, kind: int) -> None:
     opened(chromium, run_report(made_run(two_leaders())), tmp_path)

@@ -35,7 +35,6 @@ def error_of(model, properties, engine="explorer", **options):
 
 
 @pytest.mark.parametrize("sabotage", some([*OF_STEPS], 3), ids=str)
-@pytest.mark.sample(1)
 def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_states(
     sabotage, monkeypatch, coverage_alone
 ):
@@ -79,7 +78,6 @@ def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
-@pytest.mark.sample(1)
 def test_a_prover_is_audited_along_random_runs(engine, monkeypatch, long_runs):
     OF_STEPS[0].apply(monkeypatch)
     assert OF_STEPS[0].line in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)

@@ -33,7 +33,6 @@ def run_of(model: Model, *names: str):
 @pytest.mark.parametrize(
     ("name", "parameters"), [("bully", {"n": 3}), ("chang-roberts", {"n": 4, "crashes": 1}), large("raft", {"n": 3})]
 )
-@pytest.mark.sample(1)
 def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> None:
     model = find_model(name)(**parameters)
     attempt = Attempt(Encoding(compile_model(model), False), Abstraction.EXACT, 1 << 24, lambda: None)
@@ -88,7 +87,6 @@ class M(Model):
         "sum(1 for _ in self.net.between(0, 1)) % 12 == 11",
     ],
 )
-@pytest.mark.sample(1)
 def test_a_link_without_a_capacity_may_hold_more_than_it_was_compiled_for(is_many: str) -> None:
     assert run_of(piling({}, is_many)(), "few").verdict("few").outcome is Outcome.VIOLATED
 
@@ -155,7 +153,6 @@ def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
     assert run.verdict("uniqueness").reason.startswith("out of time")
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("stage", ["Encoding", "Obligations", "Simulation", "find_escaping_step", "discharge"])
 def test_a_proof_survives_a_deadline_in_any_stage_of_its_confirmation(stage: str, monkeypatch) -> None:
     deadline, original = Deadline(1000), getattr(confirm, stage)

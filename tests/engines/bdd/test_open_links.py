@@ -113,7 +113,6 @@ def bodies(seed):
         yield text.format(n=count, k=rng.choice([8, 9, rng.randint(10, 40)]))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("is_assertion", [False, True])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
 def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
@@ -125,7 +124,6 @@ def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
 
 
 @pytest.mark.parametrize("limit", [7, 8, 9])
-@pytest.mark.sample(1)
 def test_an_assertion_is_not_taken_for_a_check_of_capacity(limit):
     bound = model("return True", 12, in_step=f"assert self.net.count(0, 1) < {limit}")
     verdict = run_engine(Request(bound, memory=1 << 28, threads=1), "bdd").verdict("no model error")
@@ -164,7 +162,6 @@ def test_no_message_is_missed_on_a_link_that_a_step_empties_and_refills():
         "return self.sent > 0 or COUNT < 20",
     ],
 )
-@pytest.mark.sample(2)
 def test_quantifiers_and_thresholds_are_proved_with_sets(body):
     for answer in verdicts(model(body, 30)):
         assert answer.outcome is Outcome.HOLDS and "as sets" in answer.scope

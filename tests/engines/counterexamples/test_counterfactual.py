@@ -74,7 +74,6 @@ def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state", "no dead end"])
-@pytest.mark.sample(1)
 def test_a_lost_message_is_to_blame_not_the_step_that_sent_it(name: str) -> None:
     found = check(TokenRing, n=3, losses=1).verdict(name)
     assert found.trace is not None and not found.trace.aside

@@ -48,7 +48,6 @@ def least_switches(trace: Trace) -> int:
 
 
 @pytest.mark.parametrize("seed", range(12))
-@pytest.mark.sample(2)
 def test_no_order_has_fewer_switches(seed: int) -> None:
     trace = busy_run(3, seed, 6)
     retold = reorder_trace(trace, ends_as(trace.states[-1]))  # type: ignore[arg-type]

@@ -186,7 +186,6 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, "Step 6 (win(i=1)) makes this inevitable."),
     ],
 )
-@pytest.mark.sample(1)
 def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
     assert check(name, properties=asked, engine="explorer", **parameters).verdict(asked).why == words
 

@@ -82,7 +82,6 @@ def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5; about runs without a model error")
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("old", "new"),
     some(
@@ -145,7 +144,6 @@ def proof_of_runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     ("old", "new", "is_accepted"),
     [("", "", True), (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1true)\n", False), ("order=any", "order=fifo", False)],
 )
-@pytest.mark.sample(2)
 def test_measures_are_those_of_the_model(
     proof_of_runs: Path, tmp_path: Path, old: str, new: str, is_accepted: bool
 ) -> None:

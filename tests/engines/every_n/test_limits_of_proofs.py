@@ -8,7 +8,6 @@ from conclave.engines.every_n.translation.transitions import translate_rules
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("fault", ["crashes", "losses", "partitions"])
 def test_a_fault_adds_no_horizon(fault):
     model = Tally(fixed=True, **{fault: 1})

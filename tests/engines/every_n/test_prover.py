@@ -77,7 +77,6 @@ def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], paramet
     assert not proved(of(**parameters))
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("of", false_claims.ALL)
 def test_false_properties_are_not_proved(of: type[Model]) -> None:
     with suppress(ModelMistake):  # some cannot be translated
@@ -153,7 +152,6 @@ class Half(Zookeeper):
         return 2 * servers >= self.n
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "wrong", [Deaf, Impatient, *map(large, (Mute, Greedy, Vain, Meek, mutants_randomized.PrefersItself, Half))]
 )

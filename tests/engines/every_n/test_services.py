@@ -60,7 +60,6 @@ def test_redlock_is_proved_with_five_stores() -> None:
     assert isinstance(InvariantProver(model).prove(uniqueness), dict)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("of", "parameters", "claim"),
     [

@@ -25,7 +25,6 @@ pytestmark = pytest.mark.quick
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 6))
-@pytest.mark.sample(2)
 @seeded(cases(8))
 @given(randoms())
 def test_a_goal_of_all_fair_runs_has_probability_one(name: str, rng: Random) -> None:

@@ -205,7 +205,6 @@ def waiting(is_prompt: bool, other: int) -> type[Model]:
 
 
 @pytest.mark.parametrize(("other", "drift"), [(0, 0), (2, 1), (9, 0), (9, 3)])
-@pytest.mark.sample(1)
 def test_time_is_counted_truly(other: int, drift: int) -> None:
     (ticks,) = chances(waiting(True, other), "is_done", n=2, drift=drift).averages
     assert ticks.least == ticks.most == Value.exactly(3)

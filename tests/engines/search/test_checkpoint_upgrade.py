@@ -115,18 +115,15 @@ def is_confirmed(run: Run) -> bool:
     return any("confirmed by a search" in note for note in run.notes)
 
 
-@pytest.mark.sample(1)
 def test_the_order_of_parameters_and_properties(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(checkpoint_upgrade, "MAX_REPEATED_TRANSITIONS", 0)
     assert not is_confirmed(run_of(tmp_path, turned=True))
 
 
-@pytest.mark.sample(1)
 def test_a_rule_that_is_switched_off(tmp_path: Path) -> None:
     assert not is_confirmed(run_of(tmp_path, MODEL.replace("# more", SWITCHED_OFF)))
 
 
-@pytest.mark.sample(1)
 def test_other_code_for_the_same_text(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     upgrade(monkeypatch)
     assert not is_confirmed(run_of(tmp_path, MODEL.replace("# more", '"""A remark."""')))

@@ -43,7 +43,6 @@ def from_disk(model: Model, directory: Path, *properties: str) -> Run:
 
 
 @pytest.mark.parametrize("one", some(small(), 8), ids=lambda one: re.sub(r"\W+", "_", f"{one.suite.stem} {one.name}"))
-@pytest.mark.sample(2)
 def test_suites(one: Configuration, tmp_path: Path) -> None:
     kind = find_model(one.model)
     run = from_disk(kind(**parameters_from_table(kind, one.parameters)), tmp_path)

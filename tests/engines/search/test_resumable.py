@@ -99,7 +99,6 @@ def killed_again_and_again(directory: Path, memory: int, pause: float) -> tuple[
 
 
 @pytest.mark.parametrize("memory", [SMALL, large(MEDIUM), 1 << 28])
-@pytest.mark.sample(1)
 def test_a_resumed_search_has_the_same_outcome(memory: int, tmp_path: Path) -> None:
     directory = tmp_path / "kept"
     long, again = killed_again_and_again(directory, memory, 0.002)

@@ -70,7 +70,6 @@ CASES = [(name, title) for name in MODELS for title in PROPERTIES if title != "f
 
 
 @pytest.mark.parametrize(("name", "title"), some(CASES, 6))
-@pytest.mark.sample(2)
 def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
     prop = PROPERTIES[title]
     system = compile_model(MODELS[name], [prop])
@@ -195,7 +194,6 @@ class HardSolver(Z3Solver):
 
 
 @pytest.mark.parametrize("length", [2, 3, 4])
-@pytest.mark.sample(1)
 def test_enumerated_steps_do_not_count_as_checked_rounds(length: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """The unrolling was extended for another property, and enumeration stops early, at any depth."""
     system = compile_model(Fork(rounds=length))

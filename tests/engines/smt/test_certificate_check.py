@@ -95,7 +95,6 @@ TAMPERED = {
 
 
 @pytest.mark.parametrize("how", TAMPERED)
-@pytest.mark.sample(4)
 def test_tampered(text: str, how: str) -> None:
     changed = TAMPERED[how](text)
     assert changed != text

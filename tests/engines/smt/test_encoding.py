@@ -43,7 +43,6 @@ def outcomes_by_interpreter(system: TransitionSystem, cells: CellState) -> dict[
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(1)
 def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     cells = data.draw(states_of(system))
@@ -72,7 +71,6 @@ def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) 
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(1)
 def test_well_typed_are_the_states_of_the_types(name: str, data: st.DataObject) -> None:
     """Random bits are well-typed exactly if they are the encoding of a value of the types."""
     system, encoding = sample(name), encoding_of(name)
@@ -106,7 +104,6 @@ def _is_of_its_types(system: TransitionSystem, cells: CellState) -> bool:
 
 
 @pytest.mark.parametrize("name", SAMPLES)
-@pytest.mark.sample(2)
 def test_initial_states_are_those_of_the_model(name: str) -> None:
     system, encoding = sample(name), encoding_of(name)
     expected = set(system.initial_states())
@@ -123,7 +120,6 @@ def test_initial_states_are_those_of_the_model(name: str) -> None:
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(1)
 def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     cells = data.draw(states_of(system))

@@ -69,7 +69,6 @@ def sizes(reached: Reached) -> list[int]:
 
 
 @pytest.mark.parametrize("name", SOUND)
-@pytest.mark.sample(1)
 def test_every_state_is_listed_on_its_level(name: str) -> None:
     system = compile_model(SOUND[name], [])
     wanted = sizes(explore(system))
@@ -84,7 +83,6 @@ def test_every_state_is_listed_on_its_level(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", some([*SOUND], 2))
-@pytest.mark.sample(1)
 def test_the_run_to_a_state_is_a_shortest_one(name: str) -> None:
     system = compile_model(SOUND[name], [])
     reached = explore(system)
@@ -159,7 +157,6 @@ def test_only_few_initial_states_are_listed() -> None:
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(1)
 def test_states_are_packed_and_back(name: str, data: st.DataObject) -> None:
     batches = BatchEvaluator(sample(name))
     rows = batches.rows(data.draw(st.lists(states_of(sample(name)), max_size=5)))

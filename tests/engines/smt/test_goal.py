@@ -39,7 +39,6 @@ def wrong(system: TransitionSystem, cells: CellState, number: int, scope: Scope)
 @pytest.mark.parametrize("name", NAMES)
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(2)
 def test_bad_states(name: str, scope: Scope, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     states = data.draw(st.lists(states_of(system), min_size=1, max_size=4))

@@ -94,7 +94,6 @@ def reachable(model: Model) -> tuple[SafetyGoal, BatchEvaluator, set[tuple[objec
 
 
 @pytest.mark.parametrize("name", MODELS)
-@pytest.mark.sample(1)
 def test_the_set_holds_in_exactly_its_states(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     subset = sorted(states)[::2]  # not only what is closed

@@ -54,7 +54,6 @@ def claim_of(model: Model):
 
 
 @pytest.mark.parametrize("model", SOUND)
-@pytest.mark.sample(2)
 def test_a_sound_model_is_proved_and_z3_confirms_it(model: type[Model]) -> None:
     assert verdict_of(model(), "explorer").outcome is Outcome.HOLDS
     assert verdict_of(model(), "induction").outcome is Outcome.HOLDS
@@ -269,7 +268,6 @@ def test_lamport_is_proved_from_its_lemmas() -> None:
 
 @pytest.mark.parametrize("n", [2, pytest.param(5, marks=pytest.mark.full)])
 @pytest.mark.parametrize(("model", "name"), far_lamports.VIOLATED.items())
-@pytest.mark.sample(2)
 def test_inherited_lemmas_prove_no_variant_that_needs_all_nodes_to_fail(model: type[Model], name: str, n: int) -> None:
     assert proved(model(n=n, reach=n - 2, crashes=1), (name,)) == {}
 

@@ -77,7 +77,6 @@ def by_spacer():
 ENDLESS = [by_spacer, lambda: by_sat(Z3Solver), by_cadical, in_a_context_of_its_own, by_cvc5]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("question", ENDLESS)
 def test_every_solver_heeds_a_deadline_in_any_thread(question):
     def late():
@@ -89,7 +88,6 @@ def test_every_solver_heeds_a_deadline_in_any_thread(question):
         pool.submit(late).result()
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("question", ENDLESS)
 def test_every_solver_heeds_ctrl_c(question):
     ask = question()

@@ -35,7 +35,6 @@ def test_every_engine_proves_and_refutes(name: str) -> None:
 @pytest.mark.parametrize(
     ("effort", "reason"), [(Effort(seconds=0.001), "out of time"), (Effort(memory=1), "out of memory")]
 )
-@pytest.mark.sample(2)
 def test_limits(name: str, effort: Effort, reason: str) -> None:
     engines = SymbolicEngines(LONG)
     found = engines.check(LONG.predicates[0], Scope.ALWAYS, name, effort)

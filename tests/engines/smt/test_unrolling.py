@@ -9,7 +9,6 @@ from conclave.engines.smt.unrolling import exactly_one
 
 
 @pytest.mark.parametrize("count", range(1, 10))
-@pytest.mark.sample(2)
 def test_exactly_one(count: int) -> None:
     solver = z3.Solver()
     flags = [z3.Bool(f"flag {k}") for k in range(count)]

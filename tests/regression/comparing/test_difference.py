@@ -59,7 +59,6 @@ def lengths(found: BehaviorDifference) -> tuple[int | None, int | None]:
     ),
     ids=lambda value: getattr(value, "__name__", None),
 )
-@pytest.mark.sample(1)
 def test_seeded_mistakes(mutant: type[Election], given: dict[str, Any]) -> None:
     original = mutant.__mro__[1]
     old, new = Version(original(**given), 1000), Version(mutant(**given), 1000)
@@ -92,7 +91,6 @@ def test_random_models_without_a_rule() -> None:
 @pytest.mark.parametrize(
     "given", [{"n": 3}, {"n": 3, "crashes": 1}, {"n": 2, "crashes": 1, "restarts": 1, "losses": 1}]
 )
-@pytest.mark.sample(1)
 def test_refactoring_changes_nothing(given: dict[str, int]) -> None:
     assert compared(ChangRoberts(**given), Refactored(**given)).is_none
 
@@ -267,7 +265,6 @@ def test_too_many_states_are_unknown() -> None:
 
 
 @pytest.mark.parametrize("name", ["somebody leads", "power is up", "day follows night", "reading is possible"])
-@pytest.mark.sample(1)
 def test_a_predicate_is_quoted_whatever_its_name(name: str) -> None:
     class Named(Lamp):
         @temporal

@@ -33,7 +33,6 @@ def mutant(line: str, kind: str) -> Mutant:
         ("self.status[i] = Status.NONPARTICIPANT", "a variable is not set", MutantStatus.EQUIVALENT, ""),
     ],
 )
-@pytest.mark.sample(2)
 def test_without_faults(line: str, kind: str, end: MutantStatus, why: str) -> None:
     usual = baseline_from_original("chang-roberts", {"n": 3, "identities": (3, 1, 2)}, False)
     fate = run_mutant(mutant(line, kind), "chang-roberts", [usual], None)

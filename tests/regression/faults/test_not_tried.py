@@ -188,7 +188,6 @@ def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) 
     assert table.row(fault).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("shared", ["", " and self.used <= int(self.blackouts)"])
 @pytest.mark.parametrize("guard", [BUDGET_GUARD, f"not self.battery and {BUDGET_GUARD}"])
 @pytest.mark.parametrize(("budget", "protection"), some([(0, False), (0, 0), (False, 0), (False, False)], 2))

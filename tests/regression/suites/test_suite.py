@@ -243,7 +243,6 @@ def runs_of(checked: SuiteResult) -> list[object]:
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs processes that are forked")
 @pytest.mark.parametrize("kills", [1, 9])
-@pytest.mark.sample(1)
 def test_a_process_that_is_killed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kills: int) -> None:
     """Its configuration is checked again, alone; where that does not help either, the others are checked still."""
     text = CHANG_ROBERTS + '[[configuration]]\nname = "killed"\nparameters = { n = 2 }\n'

@@ -69,7 +69,6 @@ def test_random_operations_on_a_deque() -> None:
 
 
 @pytest.mark.parametrize("rows", ROWS)
-@pytest.mark.sample(2)
 def test_zip_of_rows_whose_number_depends_on_the_state(rows: str) -> None:
     bodies = [f"rows = {rows}\n{use.format(option)}" for use in USES for option in ("", ", strict=True")]
     assert sum(compare(body, states=8, seed=seed).steps for seed, body in enumerate(bodies))
@@ -111,7 +110,6 @@ NESTED_SETS = ["SETS[0]", "SETS[self.x % 2]", "BY_KEY[1][0]"]
 
 
 @pytest.mark.parametrize("part", NESTED_LISTS + NESTED_SETS)
-@pytest.mark.sample(2)
 def test_a_part_of_a_constant_is_neither_changed_nor_hashed(part: str) -> None:
     update = "v |= {2}" if part in NESTED_SETS else "v += [2]"
     for use, problem in (update, "is a constant"), ("k = len({v: 1})", "as a key"), ("k = len({v})", "in a set"):

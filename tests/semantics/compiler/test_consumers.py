@@ -58,7 +58,6 @@ def test_random_consumers_of_random_iterators_do_what_they_do_in_python() -> Non
         "g = iter(d)\nd[self.x] = 1\nk = sum(g)",
     ],
 )
-@pytest.mark.sample(3)
 def test_an_iterator_beside_a_change_is_accepted_if_the_result_is_determined(body: str) -> None:
     comparison = compare(f"{START}\n{body}\n{END}", states=30)
     assert comparison.steps and not comparison.warnings

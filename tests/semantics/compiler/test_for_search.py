@@ -140,7 +140,6 @@ def test_a_mistake_in_dead_code_does_not_depend_on_the_time(monkeypatch: pytest.
 
 
 @pytest.mark.parametrize("faults", [{}, {"wrong_suspicions": 1}, {"crashes": 1, "restarts": 1}], ids=str)
-@pytest.mark.sample(1)
 def test_faults_that_are_turned_off_are_skipped_as_a_whole(faults: dict[str, int]) -> None:
     exact, pruned = (compile_model(Bully(n=4, **faults), [], for_search=flag) for flag in (False, True))
     assert [(step.rule, step.arguments) for step in pruned.instances] == [

@@ -95,7 +95,6 @@ class Numbers(Model):
 
 
 @pytest.mark.parametrize("model", [Late, Numbers], ids=lambda model: model.__name__)
-@pytest.mark.sample(1)
 def test_compiled_as_interpreted(model: type[Model]) -> None:
     problem, figures = difference(model(), invariants_of(model()), most=200)
     assert not problem

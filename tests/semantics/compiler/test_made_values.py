@@ -141,7 +141,6 @@ class Log(Model):
 
 
 @pytest.mark.parametrize("model", [Votes, Log], ids=lambda model: model.__name__)
-@pytest.mark.sample(1)
 def test_sets_and_queues_are_those_of_python(model: type[Model]) -> None:
     problem, figures = difference(model(), invariants_of(model()), most=cases(800))
     assert not problem

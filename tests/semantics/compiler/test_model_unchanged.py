@@ -23,7 +23,6 @@ def attributes(model):
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.full) for name in shipped_models()]
 )
-@pytest.mark.sample(2)
 def test_compiling_changes_no_attribute(name):
     cls = find_model(name)
     model = cls(**({"n": 2, "crashes": 1} if name in QUICK and issubclass(cls, Election) else {}))
@@ -70,7 +69,6 @@ class Survivor(Election):
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "bdd", "simulate", "pdr"])
-@pytest.mark.sample(2)
 def test_every_engine_replays_in_the_model_of_its_system(engine):
     model = Survivor(n=2, crashes=1)
     before = model.counting

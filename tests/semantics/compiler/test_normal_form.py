@@ -118,7 +118,6 @@ ENVIRONMENTS: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS, ids=str)
-@pytest.mark.sample(1)
 def test_compiled_as_interpreted(environment: dict[str, Any]) -> None:
     model = Everywhere(n=2, **environment)
     problem, figures = difference(model, invariants_of(model), most=100)
@@ -127,7 +126,6 @@ def test_compiled_as_interpreted(environment: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS, ids=str)
-@pytest.mark.sample(1)
 def test_unnormalized_counters_lead_to_the_same_states(environment: dict[str, Any]) -> None:
     """``with_absolute_counters`` demands that of each step."""
     grown = 0

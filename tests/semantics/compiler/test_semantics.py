@@ -762,7 +762,6 @@ MODELS: list[tuple[Model, int, bool]] = [
 """Models, how many states of each are compared at least, and whether some step is a fault."""
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(("model", "least", "faults"), MODELS, ids=lambda case: type(case).__name__)
 def test_compiled_as_interpreted(model: Model, least: int, faults: bool) -> None:
     most = cases(400)

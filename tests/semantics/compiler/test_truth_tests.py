@@ -86,7 +86,6 @@ def checked(tmp_path, use, body, engine="explorer"):
 
 
 @pytest.mark.parametrize("use", USES)
-@pytest.mark.sample(2)
 def test_a_result_that_ignores_its_conditions_is_refused_in_the_authors_file(tmp_path, use):
     for body in share(WRONG, [*USES].index(use)):
         with pytest.raises(ModelMistake, match=r"truth value|always returns None") as caught:
@@ -96,7 +95,6 @@ def test_a_result_that_ignores_its_conditions_is_refused_in_the_authors_file(tmp
 
 
 @pytest.mark.parametrize("engine", ["auto", "bmc", "bdd", "simulate", large("every-n")])
-@pytest.mark.sample(2)
 def test_no_engine_says_holds(tmp_path, engine):
     for use, body in zip(
         ("invariant", "is_leader", "when", "lemma"), (WRONG[0], WRONG[2], WRONG[7], WRONG[-1]), strict=True
@@ -107,7 +105,6 @@ def test_no_engine_says_holds(tmp_path, engine):
 
 @pytest.mark.filterwarnings("ignore:no node leads")
 @pytest.mark.parametrize("body", RIGHT)
-@pytest.mark.sample(2)
 def test_a_collection_may_be_tested_for_emptiness(tmp_path, body):
     assert len(checked(tmp_path, "is_leader", body).violated["uniqueness"].trace) == 1
     assert len(checked(tmp_path, "negated", body).violated["p"].trace) == 1

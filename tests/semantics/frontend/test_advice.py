@@ -151,7 +151,6 @@ def pasted(body, code):
 
 
 @pytest.mark.parametrize("case", some(CASES, 20), ids=lambda case: case[1][:30])
-@pytest.mark.sample(3)
 def test_the_code_of_a_hint_leads_to_a_verdict(tmp_path, case):
     body, code, *fillers = case
     message = message_of(tmp_path, unmarked(body))
@@ -189,7 +188,6 @@ USES = [
 
 
 @pytest.mark.parametrize("helper", some(HELPERS, 4), ids=lambda helper: helper[:12])
-@pytest.mark.sample(1)
 def test_a_refused_construct_draws_no_second_error(helper):
     for use in USES:
         definition = (
@@ -219,7 +217,6 @@ ENGINES = ["explorer", "simulate", "bmc", "bdd"]
 
 
 @pytest.mark.parametrize(("stage", "engine"), list(product(STAGES, ENGINES)))
-@pytest.mark.sample(3)
 def test_a_refusal_lists_all_obstacles(tmp_path, stage, engine):
     def obstacles(rng):
         return "\n".join(rng.choice(STAGES[stage]).format(k=k) for k in range(rng.randint(2, 4)))
@@ -245,7 +242,6 @@ GROWING = [
 
 @pytest.mark.parametrize(("declaration", "statement", "name"), GROWING)
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
-@pytest.mark.sample(2)
 def test_a_number_that_only_grows_is_named_and_both_remedies_work(tmp_path, declaration, statement, name, engine):
     def run(number_type, bound="pass", engine="explorer"):
         return check_body(tmp_path, f"T = {number_type}\n{declaration}\n{STEP}{bound}\n    {statement}", engine=engine)

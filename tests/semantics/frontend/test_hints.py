@@ -89,7 +89,6 @@ HINTS = [
 
 
 @pytest.mark.parametrize(("refused", "hint", "followed"), some(HINTS, 29), ids=lambda text: " ".join(text.split())[:30])
-@pytest.mark.sample(3)
 def test_a_hint_leads_to_what_is_accepted(refused: str, hint: str, followed: str) -> None:
     try:
         (told,) = {one.remedy for one in compare(refused, states=0).warnings}

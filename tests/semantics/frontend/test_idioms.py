@@ -383,7 +383,6 @@ IDIOMS = [f"self.out = int({value})" for value in VALUES.strip().splitlines()] +
 
 
 @pytest.mark.parametrize("body", IDIOMS, ids=lambda body: " ".join(body.split()).removeprefix("self.out = int")[:50])
-@pytest.mark.sample(20)
 def test_an_idiom_does_what_it_does_in_python(body: str) -> None:
     found = compare(body, states=25)
     assert found.steps > 0

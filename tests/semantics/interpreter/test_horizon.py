@@ -92,7 +92,6 @@ def test_nothing_is_refuted_by_the_bound() -> None:
     assert run.figures.transitions == 6, "two nodes may begin, then there is one way: 2 * 3"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["pdr", "induction"])
 def test_z3_agrees(engine: str) -> None:
     asked = ("agreement", "no stuck state")

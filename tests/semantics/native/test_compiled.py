@@ -61,7 +61,6 @@ def some_states(system: TransitionSystem, most: int) -> list[CellState]:
 
 
 @pytest.mark.parametrize(("of", "bindings"), CASES)
-@pytest.mark.sample(2)
 def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)
@@ -85,7 +84,6 @@ def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any
 
 
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
-@pytest.mark.sample(1)
 def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     faults = undefined = 0
@@ -112,7 +110,6 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
 
 
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
-@pytest.mark.sample(1)
 def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str, Any]) -> None:
     model = of(**bindings)
     system = compile_model(model)
@@ -138,7 +135,6 @@ def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str,
 
 
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
-@pytest.mark.sample(1)
 def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)
@@ -201,7 +197,6 @@ def test_chang_roberts_all_orders(n: int, states: int, transitions: int, depth: 
 
 
 @pytest.mark.parametrize(("n", "states", "transitions"), [(7, 1944, 8512), (8, 4538, 23859), (10, 32935, 215015)])
-@pytest.mark.sample(1)
 def test_chang_roberts_one_order(n: int, states: int, transitions: int) -> None:
     model = ChangRoberts(n=n, identities=tuple(3 * i % n + 1 for i in range(n)))
     search = search_of(compile_native(compile_model(model)))
@@ -273,7 +268,6 @@ MEMORY = 64 << 20
     ],
     ids=lambda model: type(model).__name__,
 )
-@pytest.mark.sample(2)
 def test_messages_of_every_step(model: Model) -> None:
     runs = RunGraph(explore(Request(model, memory=MEMORY, threads=1), ()))
     sends = [instance.sends for instance in runs.exploration.system.instances]

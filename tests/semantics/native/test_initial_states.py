@@ -72,7 +72,6 @@ class Huge(Model):
         (ChangRoberts, {"n": 4}),
     ],
 )
-@pytest.mark.sample(2)
 def test_initial_states_in_order(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)

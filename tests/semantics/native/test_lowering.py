@@ -59,7 +59,6 @@ class TwoKinds(Model):
 
 
 @pytest.mark.parametrize(("name", "parameters"), some(MODELS, 2))
-@pytest.mark.sample(1)
 def test_on_random_runs(name, parameters, monkeypatch):
     monkeypatch.setattr(step, "MAX_EAGER_DISJUNCTION", 0)  # and every disjunction is evaluated lazily
     system = compile_model(TwoKinds() if name == "two kinds" else find_model(name)(**parameters))

@@ -43,7 +43,6 @@ def any_element(
         (61, 2, 0),
     ],
 )
-@pytest.mark.sample(2)
 def test_every_query(bits: int, capacity: int, shortest: int) -> None:
     terms = Terms()
     leaf = FifoLeaf(bits, capacity)

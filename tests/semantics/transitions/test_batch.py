@@ -24,7 +24,6 @@ RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthChec
 @pytest.mark.parametrize("name", SAMPLES)
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(2)
 def test_rows_are_states_and_back(name: str, data: st.DataObject) -> None:
     system = sample(name)
     states = data.draw(st.lists(states_of(system), max_size=4))
@@ -37,7 +36,6 @@ def test_rows_are_states_and_back(name: str, data: st.DataObject) -> None:
 @pytest.mark.parametrize("name", SAMPLES)
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(2)
 def test_values_are_those_of_direct_evaluation(name: str, data: st.DataObject) -> None:
     system = sample(name)
     states = data.draw(st.lists(states_of(system), min_size=1, max_size=6))
@@ -68,7 +66,6 @@ def check_steps(batches: BatchEvaluator, states: list[tuple[object, ...]]) -> No
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
-@pytest.mark.sample(1)
 def test_steps_are_those_of_direct_evaluation(name: str, data: st.DataObject) -> None:
     states = data.draw(st.lists(states_of(sample(name)), min_size=1, max_size=6))
     check_steps(BatchEvaluator(sample(name)), states)

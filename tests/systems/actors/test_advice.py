@@ -87,7 +87,6 @@ def test_random_choices_that_cannot_be_tabulated_are_refused(tmp_path, step, rem
     assert remedy in refusal(written(tmp_path, step)).remedy
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(("leader", "agrees"), [("0", True), ("self.me", False), ("self.beat", False)])
 def test_agreement_is_checked_despite_heartbeats(tmp_path, leader, agrees):
     body = f"""\
@@ -124,7 +123,6 @@ def test_actors_that_become_quiescent_check_recovery_too(tmp_path):
         2,
     ),
 )
-@pytest.mark.sample(1)
 def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step, name):
     monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20),))  # the advice does not come from the random runs
     top = "@dataclasses.dataclass\nclass C:\n    seen: int = 0"
@@ -140,7 +138,6 @@ def test_thousands_of_nodes_are_refused(tmp_path):
         check(written(tmp_path, "pass"), n=5000)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("limit", "grows"), [("10**9", True), ("4", False)])
 def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, limit, grows):
     def time_out(check, request, engine):

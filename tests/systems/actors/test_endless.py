@@ -52,7 +52,6 @@ def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
     assert any("up to 20 steps (2 random runs" in note and "300 steps (1 random run," in note for note in run.notes)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("given", "outcome", "engine"),
     [({}, "violated", "simulate"), ({"late": 999}, "unknown", "explorer"), ({"most": 30}, "holds", "explorer")],

@@ -37,7 +37,6 @@ def summary(run):
     return run.figures.states, run.figures.transitions, {one.property: one.outcome for one in run.verdicts}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("actor", "model", "n", "more", "faults"), CASES)
 def test_same_as_the_shipped_model(actor, model, n, more, faults):
     shipped = check(model, n=n, engine="explorer", **more, **faults)

@@ -160,7 +160,6 @@ COUNTERS = {
 }
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", COUNTERS)
 def test_state_in_unusual_places_is_seen(tmp_path, name):
     top, start, step = COUNTERS[name]

@@ -240,7 +240,6 @@ def cycle():
     return items
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("make", "words"),
     some(

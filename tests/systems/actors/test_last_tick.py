@@ -48,7 +48,6 @@ def test_a_duration_is_found_in_any_form(tmp_path):
             assert longest_duration(model._tables.behavior).length == ticks, form.format(lease)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("condition", ["self.age() > LEASE", "is_over(self.age())"])
 def test_a_violation_after_the_default_last_tick_is_found(tmp_path, condition):
     path = takeover(tmp_path, condition, 15)

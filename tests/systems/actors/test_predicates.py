@@ -65,7 +65,6 @@ def line_at(position):
 
 
 @pytest.mark.parametrize("use", USES)
-@pytest.mark.sample(2)
 def test_a_result_that_ignores_its_conditions_is_refused(tmp_path, use):
     bodies = WRONG[:-1] if "return True" in use else WRONG
     for k, body in enumerate(share(bodies, USES.index(use))):
@@ -123,7 +122,6 @@ def test_a_bound_that_excludes_the_start_is_named(tmp_path):
     ["def on_timeout(self, timer):", large("def on_message(self, sender, message):"), large("async def run(self):")],
 )
 @pytest.mark.parametrize("call", ["self.win()", "self.sleep(1)", "later = self.win()", "return self.win()"])
-@pytest.mark.sample(2)
 def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):
     run = checked(tmp_path, f"{VOTES}async def win(self):\n    self.leader = self.me\n{header}\n    {call}")
     [warning] = [warning for warning in run.warnings if warning.kind == "never awaited"]

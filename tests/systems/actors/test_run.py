@@ -73,7 +73,6 @@ class Blocks(Actor):
 
 
 @pytest.mark.parametrize("kind", [Handlers, ForLoop, Nested, Blocks])
-@pytest.mark.sample(1)
 def test_a_loop_has_the_states_of_a_counter(kind):
     assert sizes(kind, n=2) == (4 * 4, 2 * 3 * 4, {"uniqueness": 6})
 

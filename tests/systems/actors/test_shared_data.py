@@ -84,7 +84,6 @@ FLOWS = [
 
 @pytest.mark.parametrize("flow", FLOWS)
 @pytest.mark.parametrize("is_imported", [False, True])
-@pytest.mark.sample(1)
 def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, flow, is_imported, monkeypatch):
     head = "import dataclasses, datetime, os, random, time, uuid\n"
     values = VALUES if flow == FLOWS[0] else some(VALUES, 3)  # two values that differ between processes, and a constant
@@ -109,7 +108,6 @@ def accept(*arguments):
     raise Accepted
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("wait", ["with {}: pass", "{}.acquire()"])
 @pytest.mark.parametrize("lock", ["self.lock", large("LOCK"), large("self.locks[0]")])
 def test_waiting_for_a_held_lock_is_refused(tmp_path, monkeypatch, lock, wait):

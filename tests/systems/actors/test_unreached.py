@@ -147,7 +147,6 @@ class Variant(Node):
 """
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("careful", [False, True])
 @pytest.mark.parametrize("faults", [{}, large({"retries": 1}), large({"crashes": 1}), {"crashes": 1, "restarts": 1}])
 def test_code_that_the_configuration_excludes_is_not_reported(tmp_path, careful, faults):

@@ -59,7 +59,6 @@ def test_incomplete_coverage_is_reported() -> None:
     ("system", "faults"),
     some([*((one, {}) for one in MISTAKES), *((one, FAULTS) for one in MISTAKES_AFTER_CRASHES)], 3),
 )
-@pytest.mark.sample(1)
 def test_a_bug_is_found_by_a_shortest_run(system: type[System], faults: dict[str, Any]) -> None:
     with pytest.raises(AssertionError, match=r"after \d steps?:") as failure:
         conformance("bully", system, n=3, **faults)
@@ -96,7 +95,6 @@ def test_unbounded_counters() -> None:
     assert fails_again(failure.value, NoDisk)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("model", "parameters"),
     some(

@@ -42,7 +42,6 @@ class Wire(System):
     "faults",
     [{"losses": 1, "duplicates": 1}, {"crashes": 1, "restarts": 1, "order": "any"}, {"duplicates": "unlimited"}],
 )
-@pytest.mark.sample(1)
 def test_messages_that_the_model_could_not_read(faults: dict[str, Any]) -> None:
     conformance("bully", Wire, n=2, runs=10, **faults)
 

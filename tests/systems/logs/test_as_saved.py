@@ -23,7 +23,6 @@ WRAPS: dict[str, Callable[[str, str], str]] = {
 
 @pytest.mark.parametrize("system", ["hand_over", "zookeeper"])
 @pytest.mark.parametrize("wrap", WRAPS)
-@pytest.mark.sample(2)
 def test_wrapped(tmp_path: Path, system: str, wrap: str) -> None:
     lines = {name: [WRAPS[wrap](name, line) for line in log] for name, log in lines_of(system).items()}
     found = explained_lines(system, lines, tmp_path)
@@ -64,7 +63,6 @@ def test_from_any_time_on(tmp_path: Path, system: str) -> None:
 
 
 @pytest.mark.parametrize("system", some([*FORMATS], 3))
-@pytest.mark.sample(1)
 def test_work_grows_with_the_length(tmp_path: Path, system: str) -> None:
     tried = []
     for times in (17, 34):

@@ -24,7 +24,6 @@ from tests.systems.logs.explained_files import explained_lines, lines_of
         ("sentinel", "s3", 21, None),
     ],
 )
-@pytest.mark.sample(2)
 def test_a_member_whose_log_is_shorter(tmp_path: Path, system: str, member: str, first: int, last: int | None) -> None:
     lines = lines_of(system)
     lines = {name: [line for line in log if "'mail'" not in line] for name, log in lines.items()}  # another group

@@ -45,7 +45,6 @@ def explained(folder: Path, capsys, system: str, lines: list[str], *more: str) -
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 3))
-@pytest.mark.sample(1)
 def test_a_few_lines_of_one_member_are_inconclusive(tmp_path_factory: pytest.TempPathFactory, system: str) -> None:
     """All samples have several members. Only a holder of Patroni's lock needs no other member."""
     places = matches(system, r"(?i)elect|vote|leader|term|lock")
@@ -73,7 +72,6 @@ NAMES_LEADER = {
 
 
 @pytest.mark.parametrize("system", some([*NAMES_LEADER], 2))
-@pytest.mark.sample(1)
 def test_a_wrong_leader_is_never_confirmed(tmp_path: Path, system: str) -> None:
     places = matches(system, NAMES_LEADER[system])
     statuses, confirmed = [], []
@@ -120,7 +118,6 @@ IMPLIES_LEADER = [
 
 
 @pytest.mark.parametrize(("system", "pattern"), IMPLIES_LEADER)
-@pytest.mark.sample(2)
 def test_the_leader_before_the_excerpt_is_shown(tmp_path: Path, system: str, pattern: str) -> None:
     places = some(matches(system, pattern), 5)
     for number, (sample, _, _, match) in enumerate(places):
@@ -142,7 +139,6 @@ def test_the_leader_before_the_excerpt_is_shown(tmp_path: Path, system: str, pat
         ("consul", "[DEBUG] raft: Votes needed: {majority}"),
     ],
 )
-@pytest.mark.sample(2)
 def test_a_number_implies_the_size(tmp_path: Path, capsys, system: str, line: str, size: int) -> None:
     lines = ["2026-01-01 10:00:00 " + line.format(size=size, majority=size // 2 + 1)]
     status, output = explained(tmp_path, capsys, system, lines)
@@ -227,7 +223,6 @@ OLD_SENTINEL = [(r"(\d+ \w{3}) \d{4} ", r"\1 ")]
         ("sentinel", OLD_SENTINEL),
     ],
 )
-@pytest.mark.sample(1)
 def test_an_older_wording_gives_the_same_leaders(tmp_path: Path, system: str, wording: list[tuple[str, str]]) -> None:
     def reworded(line: str) -> list[str]:
         for pattern, replacement in wording:

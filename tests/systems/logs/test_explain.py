@@ -32,7 +32,6 @@ def explained(name: str, logs: Logs) -> Explanation:
 @pytest.mark.parametrize("name", MODELS)
 @given(seed=st.integers(0, 10_000), steps=st.integers(1, 30))
 @settings(max_examples=8)
-@pytest.mark.sample(1)
 def test_runs_of_a_model_are_explained(name: str, seed: int, steps: int) -> None:
     parameters, variables = MODELS[name]
     logs = told_run(find_model(name)(**parameters), Random(seed), steps, variables)
@@ -42,7 +41,6 @@ def test_runs_of_a_model_are_explained(name: str, seed: int, steps: int) -> None
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
-@pytest.mark.sample(1)
 def test_a_wrong_value_is_refused_at_its_line(seed: int) -> None:
     """Hardly ever another line is blamed: where later steps rest on the wrong one."""
     random = Random(seed)

@@ -122,7 +122,6 @@ KINDS: list[tuple[Callable[[Lines, str, Random], None], str]] = [
 
 
 @pytest.mark.parametrize(("kind", "system"), KINDS)
-@pytest.mark.sample(3)
 def test_tampered_logs_are_never_accepted(tmp_path: Path, kind: Callable[..., None], system: str) -> None:
     longest = 10_000 if cases(4) > 1 else 400
     names = [

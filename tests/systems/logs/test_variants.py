@@ -32,14 +32,12 @@ SYSTEMS = sorted(set(map(system_of, HEALTHY)))
         }
     ),
 )
-@pytest.mark.sample(3)
 def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
     status, found = judged(sample, HEALTHY[sample], tmp_path)
     assert status == 0, (found.breaches, found.doubts)
 
 
 @pytest.mark.parametrize(("variant", "system"), some(list(product(VARIANTS, SYSTEMS)), 20))
-@pytest.mark.sample(3)
 def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, variant: str) -> None:
     names = [name for name in (HEALTHY if cases(4) > 1 else SHORT) if system_of(name) == system]
     for seed in range(cases(4) ** 2):
@@ -51,7 +49,6 @@ def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, vari
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 4))
-@pytest.mark.sample(1)
 def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
     """Without the search, many more cuts can be tried: each log on its own, and some logs left out."""
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
@@ -67,7 +64,6 @@ def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 4))
-@pytest.mark.sample(1)
 def test_no_log_contradicts_itself_wherever_it_begins(tmp_path: Path, system: str) -> None:
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
         files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))

@@ -22,7 +22,6 @@ INTERNAL = re.compile(r"on_(start|message|segment|time)|tick|stopwatch|timer\[|a
     ("name", "faults"),
     [("Heartbeat", "losses"), ("Heartbeat", "crashes restarts partitions"), ("Forgotten", "pauses losses")],
 )
-@pytest.mark.sample(1)
 def test_each_step_of_a_random_walk_is_one_line_in_the_programs_terms(name, faults, monkeypatch):
     monkeypatch.setattr(sessions, "_HINT_SECONDS", 0)
     model = find_model(f"{SAMPLES}:{name}")(n=2, **dict.fromkeys(faults.split(), 1))

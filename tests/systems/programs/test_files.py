@@ -64,14 +64,12 @@ LOGS = [
 ]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("main", [LOGS[0], LOGS[1], *map(large, LOGS[2:])])
 def test_a_log_that_nobody_reads_has_few_states(tmp_path, main):
     run = search(tmp_path, main, "shared = '/var/lock'" * ("/var" in main), n=1)
     assert run.holds and run.figures.states < 40
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("members", ["", "shared = '.'"])
 def test_a_log_that_is_read_is_whole(tmp_path, members):
     readers = "open('0').read(), os.path.getsize('1'), open('2', 'a').tell(), open('3', 'rb').seek(0, 2)"
@@ -127,7 +125,6 @@ PROTOCOLS = {
 }
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", [*list(PROTOCOLS)[:2], *map(large, list(PROTOCOLS)[2:])])
 def test_ways_to_lock(tmp_path, name):
     main, holds = PROTOCOLS[name]

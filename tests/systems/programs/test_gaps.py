@@ -116,7 +116,6 @@ ODD_PROGRAMS = {
 
 
 @pytest.mark.parametrize(("main", "error"), ODD_PROGRAMS.items())
-@pytest.mark.sample(1)
 def test_an_odd_program_gets_a_report(tmp_path, capsys, main, error):
     assert conclave(["run", str(write_program(tmp_path, main)), "n=1", "--engine", "simulate"]) == 1
     assert error in capsys.readouterr().out

@@ -139,7 +139,6 @@ EFFECTS = {
 }
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "body", EFFECTS, ids=["later", "waiting", "socket", "file", "finite", "task", "forced", "disabled", "temporary"]
 )

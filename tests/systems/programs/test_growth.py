@@ -50,13 +50,11 @@ def growth(folder, clock, change):
     return describe_growth(behavior, local, is_certain=False)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("clock", CLOCKS)
 def test_a_reading_of_a_clock_is_not_blamed(tmp_path, clock):
     assert growth(tmp_path, clock, "pass") == ""
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("change", CHANGES)
 def test_a_variable_is_named_with_the_line_that_changes_it(tmp_path, change):
     line = 1 + SCRIPT[: SCRIPT.index("# the change")].count("\n")

@@ -116,7 +116,6 @@ _LARGE = ("aiohttp.web", "boto3", "fastapi", "httpx", "kubernetes", "pymongo", "
 
 
 @pytest.mark.parametrize("name", ["six.moves", "flask", "kazoo.client", "pymysql", "requests", *map(large, _LARGE)])
-@pytest.mark.sample(1)
 def test_packages_are_imported_once_for_all_processes(jobs, name):
     top = name.partition(".")[0]
     if importlib.util.find_spec(top) is None:
@@ -199,7 +198,6 @@ def random_tree(random):
 
 
 @pytest.mark.parametrize("place", ["own", "site-packages"])
-@pytest.mark.sample(1)
 def test_random_packages_are_imported_as_by_python(jobs, tmp_path, place):
     directory = tmp_path / place
     head = f"import importlib, json, sys, types\nsys.path.append({str(directory)!r})"

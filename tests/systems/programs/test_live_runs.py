@@ -64,7 +64,6 @@ def heartbeats(seed):
     return body, {**faults, "room": 3}  # heartbeats pile up before a paused node
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", [0, 1, *map(large, range(2, 30))])
 def test_live_runs_have_the_verdict_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
@@ -108,7 +107,6 @@ def live_runs(model, seed, count):
             model = rebind(model)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", [pytest.param(1, marks=pytest.mark.quick), 2, *map(large, range(3, 30))])
 def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
@@ -232,7 +230,6 @@ def test_a_search_for_model_errors_alone_ends_after_a_violation(tmp_path, monkey
 
 
 @pytest.mark.parametrize("asked", [{"seconds": 600}, {"properties": ["uniqueness", "no model error"]}], ids=str)
-@pytest.mark.sample(1)
 def test_a_search_for_model_errors_goes_on_if_the_user_asks(tmp_path, monkeypatch, asked):
     monkeypatch.setattr(checking, "RUN_SECONDS", 0)
     result = check(program(tmp_path, DRAWING), n=2, **asked)

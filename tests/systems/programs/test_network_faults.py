@@ -18,7 +18,6 @@ EVENTS = ("executed without a reply", "overtaken", "connecting hangs", "reset", 
 CUT_OFF = {"executed without a reply", "connecting hangs", "reset", "both fail"}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("fault", "possible"),
     [

@@ -87,7 +87,6 @@ def outcomes_in_model(statements, world):
     return set(explore((0, 0)))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", RACES)
 def test_each_outcome_of_a_real_race_is_one_of_the_model(real, name):
     statements, rare = RACES[name]

@@ -17,7 +17,6 @@ pytest.importorskip("pglast")
 ROOT = Path(__file__).parents[3]
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", ["lock_timeout", "statement_timeout"])
 @pytest.mark.parametrize("setting", ["SET {}", "BEGIN; SET LOCAL {}", "BEGIN; SET {}; COMMIT"])
 def test_a_timeout_ends_a_wait(postgres, name, setting):

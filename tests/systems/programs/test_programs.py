@@ -48,7 +48,6 @@ def full(*case):
     return pytest.param(*case, marks=pytest.mark.full)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("program", "parameters", "holds"),
     [
@@ -198,7 +197,6 @@ def test_each_process_has_its_own_modules_and_libraries(tmp_path):
     assert run.holds and len(results) >= 4 and all(result == [([0], 1)] * 2 for result in results)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("use", "is_absolute"),
     [

@@ -188,7 +188,6 @@ def test_a_program_finds_the_installed_entry_points(tmp_path):
     assert expected and swept(program(tmp_path, body), 1, n=2).violated
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("fault", ["partitions", "losses", *map(middle, ("broken_links", "cut_links"))])
 def test_the_warm_up_of_a_search_meets_what_only_a_fault_of_a_link_leads_to(tmp_path, fault):
     body = """

@@ -216,7 +216,6 @@ def test_outcomes(cases, kind):
     assert outcomes(cases, body) == expected
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("body", [*NUMBERS[::5], *(large(body) for k, body in enumerate(NUMBERS) if k % 5)])
 def test_a_time_is_a_number(cases, body):
     assert outcomes(cases, body) == {"None"}
@@ -282,7 +281,6 @@ def live_verdict(path, name, **parameters):
     return check(path, properties=name, engine="simulate", options={"runs": 40}, **parameters).verdict(name)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("clock", "skew", "is_violated"), [large("time", 1, False), ("time", 3, True), ("monotonic", 0, True)]
 )

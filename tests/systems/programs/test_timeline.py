@@ -39,7 +39,6 @@ def test_a_lost_heartbeat_explains_the_node_that_takes_over():
 
 
 @pytest.mark.parametrize("renewals", [1, Random(2).randrange(10, 20)])
-@pytest.mark.sample(1)
 def test_only_repetitions_are_folded(renewals):
     text = str(verdict_of("Forgotten", n=2, renewals=renewals).trace)
     assert re.search(r"^ ?0 s +node 0 .* SET leader 0 NX EX 2 → OK +leads$", text, re.M)
@@ -97,7 +96,6 @@ WRAPPERS = ["asyncio.wait_for({}, 3)", "asyncio.gather({})", "asyncio.shield({})
 SENDS = ["loop.sock_sendall(link, request)", "asyncio.to_thread(link.sendall, request)"]
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", range(8))
 def test_a_call_that_a_library_makes_in_a_task_is_shown_at_the_line_that_awaits_it(tmp_path, seed):
     random = Random(seed)

@@ -153,7 +153,6 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
         3,
     ),
 )
-@pytest.mark.sample(2)
 def test_nothing_overlaps(
     make: Callable[[], SmallGraph], program: str, chromium: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -142,7 +142,6 @@ def test_two_leaders_at_a_glance() -> None:
 
 @pytest.mark.parametrize("width", [50, 80, 123])
 @pytest.mark.parametrize("n", [2, 5])
-@pytest.mark.sample(2)
 def test_diagram_fits_its_width(width: int, n: int) -> None:
     for seed in range(5):
         trace = busy_run(n, seed)

@@ -38,7 +38,6 @@ return boxes.flatMap(([one, a], k) => boxes.slice(k + 1)
 """
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("width", "n"), [(1280, 4), (390, 3)])
 def test_labels_do_not_overlap_in_a_crowded_run(chromium: Browser, tmp_path: Path, width: int, n: int) -> None:
     trace = busy_run(n, seed=1, steps=30)

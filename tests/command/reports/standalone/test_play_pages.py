@@ -50,7 +50,6 @@ def told(page: str) -> list[object]:
 
 
 @pytest.mark.parametrize("name", some([*ELECTIONS], 2))
-@pytest.mark.sample(1)
 def test_page_reports_the_verdicts_of_the_model(name: str) -> None:
     stored = (DOCS / "play" / f"{name}.html").read_text()
     assert told(stored) == told(written(name)), AGAIN

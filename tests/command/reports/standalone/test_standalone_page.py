@@ -57,7 +57,6 @@ def opened(browser: Browser, path: Path, model: type[Model], **parameters: Any) 
 
 
 @pytest.mark.parametrize("faults", [{}, {"crashes": 1, "restarts": 1}])
-@pytest.mark.sample(1)
 def test_verdicts_are_those_of_conclave(chromium: Browser, tmp_path: Path, faults: dict[str, int]) -> None:
     opened(chromium, tmp_path / "page.html", Hasty, n=2, **faults)
     told = {
@@ -274,7 +273,6 @@ def wide_model(low: int, high: int) -> type[Model]:
     return Wide
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("low", [5, 0, -5, -(2**30), 1 - 2**31])
 def test_wide_integers_survive_packing(chromium: Browser, tmp_path: Path, low: int) -> None:
     for high in (9, 2**30, 2**31 - 2):

@@ -30,7 +30,6 @@ from tests.random_cases import large, some
         2,
     ),
 )
-@pytest.mark.sample(1)
 def test_a_formula_is_true_where_the_property_holds(function: Callable[[Any], bool], n: int) -> None:
     rules, model = translate_rules(Guests()), Guests(n=n)
     instance, answers = Instance(model, rules.vocabulary, rules.leaves), set()

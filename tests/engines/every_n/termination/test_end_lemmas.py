@@ -99,7 +99,6 @@ def test_one_of_finitely_many_nodes_is_the_highest(of: type[Election], tmp_path:
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("at_end", [False, True])
 @pytest.mark.parametrize("few", [0, 1, 5])
-@pytest.mark.sample(2)
 def test_a_lemma_that_holds_only_for_few_nodes_is_not_proved(few: int, at_end: bool) -> None:
     class Stops(endless.Ends):
         @rule(i=Election.Node)

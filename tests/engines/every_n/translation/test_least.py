@@ -116,7 +116,6 @@ def model_with(condition: str = "True", declaration: str = "") -> Model:
     return RandomModel(SOURCE.format(condition=condition, declaration=declaration), ()).model()
 
 
-@pytest.mark.sample(6)
 @pytest.mark.parametrize("condition", [*IDIOMS, *generated()])
 def test_the_formulas_have_the_steps_of_python_and_no_others(condition: str, monkeypatch: pytest.MonkeyPatch) -> None:
     model = model_with(condition)
@@ -198,7 +197,6 @@ FIRST_OF = (
 )
 
 
-@pytest.mark.sample(8)
 @pytest.mark.parametrize(("use", "items"), [*product(FIRST_OF, SET_DISPLAYS)])
 def test_no_proof_relies_on_the_order_in_which_a_set_is_written(use: str, items: str) -> None:
     model = model_with(f"guess == {use.format(items)}")

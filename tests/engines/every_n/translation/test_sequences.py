@@ -59,14 +59,12 @@ def validate(statement: str) -> str:
     return Validator(model, translate_rules(model)).check([], [])
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("statement", STATEMENTS)
 def test_the_formulas_have_the_steps_of_python(statement: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sampled, "MAX_NODES", 1)
     assert validate(statement).endswith("in all states of n = 1, 2, 3")
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("statement", "function", "right", "wrong"),
     [

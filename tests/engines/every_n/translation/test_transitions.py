@@ -72,7 +72,6 @@ def walked(model: Model, most: int, seed: int = 0) -> list[State]:
         3,
     ),
 )
-@pytest.mark.sample(1)
 def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
     of: type[Model], n: int, parameters: dict[str, Any]
 ) -> None:

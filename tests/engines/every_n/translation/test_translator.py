@@ -29,7 +29,6 @@ def test_every_node_has_an_entry() -> None:
     assert set(BUILTINS) <= set(library.BUILTINS)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("of", late_claims.ALL)
 def test_a_false_property_is_not_proved_even_without_validation(of: type[late_claims.Claim]) -> None:
     try:

@@ -138,7 +138,6 @@ def mistaken(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str)
 
 
 @pytest.mark.parametrize("of", some([*MISTAKES], 2))
-@pytest.mark.sample(1)
 def test_formulas_agree_with_the_model(of: type[Model]) -> None:
     assert len(by_the_solver(of)) <= 1
 

@@ -70,7 +70,6 @@ def denied(rng: Random) -> f.Formula:
 @pytest.mark.parametrize(
     "kind", [common_formula, partial(random_formula, temporal=2), partial(branching_formula, depth=2), denied]
 )
-@pytest.mark.sample(1)
 def test_no_formula_is_refuted_by_a_bound(kind: Callable[[Random], f.Formula]) -> None:
     def is_refuted(pair: tuple[oracle.Case, oracle.Case], claim: f.Formula) -> bool:
         whole, bounded = pair

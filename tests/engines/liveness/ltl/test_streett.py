@@ -52,7 +52,6 @@ def with_premises(rng):
 
 
 @pytest.mark.parametrize("sets", [30, 1])
-@pytest.mark.sample(1)
 def test_random_premises(sets, monkeypatch):
     if sets == 1:  # one response in each round of the loop
         monkeypatch.setattr(streett, "MAX_ACCEPTANCE_SETS", 0)

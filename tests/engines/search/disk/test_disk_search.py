@@ -51,7 +51,6 @@ def files(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
         (5, 1 << 28, 29410, 93880, 15),
     ],
 )
-@pytest.mark.sample(2)
 def test_chang_roberts_all_orders(
     n: int, memory: int, states: int, transitions: int, depth: int, files: int, tmp_path: Path
 ) -> None:
@@ -65,7 +64,6 @@ def test_chang_roberts_all_orders(
 
 
 @pytest.mark.parametrize(("n", "states", "transitions", "depth"), [(7, 1944, 8512, 16), (8, 4538, 23859, 13)])
-@pytest.mark.sample(1)
 def test_chang_roberts_one_order(n: int, states: int, transitions: int, depth: int, files: int, tmp_path: Path) -> None:
     machine = chang_roberts([[3 * i % n + 1 for i in range(n)]])
     search = disk_search(machine, (2, 0, 0), TINY, tmp_path)

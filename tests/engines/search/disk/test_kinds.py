@@ -155,7 +155,6 @@ def grid(count: int) -> Components:
 
 @pytest.mark.parametrize("block", [SHORT, LONG])
 @pytest.mark.parametrize("memory", [TINY, PLENTY])
-@pytest.mark.sample(1)
 def test_sleep_sets_from_all_files_are_merged(
     memory: int, block: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -181,7 +180,6 @@ def masks_of(search: DiskSearch) -> list[int]:
 
 
 @pytest.mark.parametrize("again", ["as it was", large("without footprints"), "another order"])
-@pytest.mark.sample(1)
 def test_sleep_sets_survive_a_kill(again: str, tmp_path: Path) -> None:
     """All of it, between any two blocks; the groups are those of the process before."""
     machine = grid(6)

@@ -76,7 +76,6 @@ def test_rows_in_any_visited_file_are_dropped(problem: tuple[int, list[State], l
 
 
 @pytest.mark.parametrize(("many", "few"), [(1, 7), (7, 1), (1, 100), (100, 1)])
-@pytest.mark.sample(1)
 def test_rows_and_states_of_any_density(many: int, few: int) -> None:
     """One of so many numbers is a row, one of so many is known, up to an end that is none of the other's."""
     rows = [(k,) for k in range(0, 5000, many)]

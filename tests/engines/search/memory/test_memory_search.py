@@ -33,7 +33,6 @@ def run(machine: Machine, masks: tuple[int, int, int] = (0, 0, 0), relevant=None
     ("n", "states", "transitions", "depth"),
     [(3, 150, 300, 6), (4, 1892, 4912, 10), (5, 29410, 93880, 15), (6, 541992, 2057160, 21)],
 )
-@pytest.mark.sample(1)
 def test_chang_roberts_all_orders(n: int, states: int, transitions: int, depth: int) -> None:
     machine = chang_roberts([list(order) for order in permutations(range(1, n + 1))])
     search = run(machine, (1, 4, 4))
@@ -46,7 +45,6 @@ def test_chang_roberts_all_orders(n: int, states: int, transitions: int, depth: 
     ("n", "states", "transitions", "depth"),
     [(7, 1944, 8512, 16), (8, 4538, 23859, 13), (10, 32935, 215015, 22), (13, 574828, 5017868, None)],
 )
-@pytest.mark.sample(1)
 def test_chang_roberts_one_order(n: int, states: int, transitions: int, depth: int | None) -> None:
     search = run(chang_roberts([[3 * i % n + 1 for i in range(n)]]))
     assert (search.states, search.transitions, search.terminal_states) == (states, transitions, 1)

@@ -132,7 +132,6 @@ def test_random_components(machine: Components, threads: int) -> None:
         (Ring(n=4), 13032, 30692, 32),
     ],
 )
-@pytest.mark.sample(1)
 def test_known_sizes(model: Any, states: int, transitions: int, depth: int) -> None:
     search, _ = searched(compile_model(model, []))
     assert (search.states, search.transitions, search.depth) == (states, transitions, depth)
@@ -496,13 +495,11 @@ def demand_all_levels(model: Any, most: int) -> bool:
 @pytest.mark.parametrize(
     "model", some([*SMALL, COUNTING, Bully(n=2, crashes=1, restarts=1)], 3), ids=lambda model: type(model).__name__
 )
-@pytest.mark.sample(1)
 def test_models_with_queues(model: Any) -> None:
     assert demand_all_levels(model, 20_000)
 
 
 @pytest.mark.parametrize("model", [*SMALL, *LARGER], ids=lambda model: type(model).__name__)
-@pytest.mark.sample(2)
 def test_left_commuting_steps_commute(model: Any) -> None:
     assert demand_both_orders(model, 700) > 0
 
@@ -571,7 +568,6 @@ class Clocks(Model):
 
 
 @pytest.mark.parametrize("seed", range(cases(40)))
-@pytest.mark.sample(2)
 def test_counters_near_the_horizon(seed: int) -> None:
     pick = Random(seed).randint
     model = Clocks(spread=pick(2, 3), ahead=pick(0, 7), follower=pick(0, 2), ticks=pick(2, 5))

@@ -75,7 +75,6 @@ def test_logged_transitions_of_random_tables(table: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize(("threads", "room"), [(1, 1 << 29), (2, 1 << 29), (2, 1 << 20)])
-@pytest.mark.sample(1)
 def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
     monkeypatch.setattr(shard, "MAX_LOG_BYTES", room)
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
@@ -98,7 +97,6 @@ def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)
-@pytest.mark.sample(1)
 def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> None:
     exploration = explore(Request(model), for_graph=True)  # which owns the code
     search = exploration.search.all_in_memory

@@ -61,7 +61,6 @@ def test_random_tables(
 
 
 @pytest.mark.parametrize("threads", [2, 3, 4])
-@pytest.mark.sample(1)
 def test_chang_roberts(at_once: None, threads: int) -> None:
     machine = chang_roberts(ORDER)
     one, other = run(machine, (1, 6, 4), 1), run(machine, (1, 6, 4), threads)

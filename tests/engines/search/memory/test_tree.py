@@ -134,7 +134,6 @@ class Doors(Model):
 
 
 @pytest.mark.parametrize("n", [250, 260, large(520)])
-@pytest.mark.sample(1)
 def test_states_of_very_many_words(n: int) -> None:
     """More than one leaf for each bit of a mask would have room for, and leaves of more than eight words."""
     exploration = explore(Request(Doors(n=n), memory=1 << 30))

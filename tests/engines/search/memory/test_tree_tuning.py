@@ -225,7 +225,6 @@ def test_states_of_a_word_keep_their_roots(often: None, monkeypatch: pytest.Monk
     assert everything(run(machine)) == before
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("threads", [1, 2])
 def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """A shard that gets more states than numbers of the shorter kind would name."""

@@ -56,7 +56,6 @@ def told(found: Exploration) -> dict[str, Any]:
     [(ChangRoberts(n=5), 5882, 29410), (Randomized(n=3), 767, 4145)],
     ids=["on a ring", "exchanged"],
 )
-@pytest.mark.sample(1)
 def test_shipped_models(model: Model, representatives: int, states: int, monkeypatch: pytest.MonkeyPatch) -> None:
     whole, reduced = both(model, list(select_properties(model, ()).states), monkeypatch)
     assert isinstance(reduced.search, QuotientSearch)

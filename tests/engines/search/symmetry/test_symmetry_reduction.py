@@ -43,7 +43,6 @@ def test_a_long_search_restarts_on_the_quotient(monkeypatch: pytest.MonkeyPatch)
     assert whole.transitions > 10_000, "the first search had begun"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("factor", "is_retried"), [(1, True), (10**9, False)])
 def test_slow_detection_is_retried_only_with_more_time(factor, is_retried, at_once, monkeypatch) -> None:
     asked = []

@@ -41,7 +41,6 @@ def test_a_real_cluster_is_explained() -> None:
         ("c", 14, "term: 2", "term: 1"),
     ],
 )
-@pytest.mark.sample(2)
 def test_a_false_line_is_found(tmp_path: Path, file: str, line: int, old: str, new: str) -> None:
     for path in LOGS.glob("*.log"):
         lines = path.read_text().splitlines()

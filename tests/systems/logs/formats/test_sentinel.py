@@ -36,7 +36,6 @@ def test_real_sentinels_are_explained() -> None:
         ("s2", r"(new-epoch) 1", r"\1 2"),
     ],
 )
-@pytest.mark.sample(1)
 def test_a_false_line_is_found(tmp_path: Path, file: str, old: str, new: str) -> None:
     for path in LOGS.glob("*.log"):
         text = path.read_text()
