@@ -37,6 +37,7 @@ from tests.generation.examples import map_examples
 from tests.random_cases import cases, some
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize(
     "model", [Greedy(n=2), Greedy(n=3), Counter(most=4), Counter(most=4, slack=1), ChangRoberts(n=2, crashes=1)]
 )
@@ -127,6 +128,7 @@ def compare(name: str, rng: Random) -> list[Outcome]:
     return outcomes
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("name", some([*MODELS], 4))
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
     outcomes = map_examples(partial(compare, name), randoms(), seeds=range(1, 1 + cases(3)))

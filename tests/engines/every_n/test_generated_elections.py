@@ -123,6 +123,7 @@ def test_a_right_election_is_proved(seed: int) -> None:
     assert is_proved(model)
 
 
+@pytest.mark.soundness
 @pytest.mark.parametrize("seed", [0, middle(1), *map(large, range(2, 2 * len(MISTAKES)))])
 def test_no_mutant_is_proved(seed: int) -> None:
     random = Random(seed)

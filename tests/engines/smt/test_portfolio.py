@@ -38,6 +38,7 @@ def small_system(made):
     return None, None
 
 
+@pytest.mark.soundness
 def test_each_method_alone_agrees_with_breadth_first_search():
     """The other questions about a model are offered as lemmas, and most of them are false."""
     seen = Counter()

@@ -47,6 +47,7 @@ def compare(made, n, faults, warms_up):
     assert found == (expected.states, expected.transitions, expected.shortest)
 
 
+@pytest.mark.soundness
 @batches(1, middle=2, full=28)
 def test_same_as_a_search_that_copies(seeds):
     actors = strategy_of(generated).map(Source)

@@ -49,6 +49,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
 
 
+@pytest.mark.soundness
 @batches(6, full=32)
 def test_random_models(seeds: range) -> None:
     """Fair or not, with loops that nodes go round under other names; every counterexample is replayed."""

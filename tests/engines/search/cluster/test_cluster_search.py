@@ -85,6 +85,7 @@ def test_a_partition_out_of_memory() -> None:
     assert finished(search) is SearchStatus.OUT_OF_MEMORY
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(80), deadline=None)
 @given(tables(), st.tuples(*[st.integers(0, 15)] * 3), st.integers(1, 4))
 def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int], size: int) -> None:

@@ -76,6 +76,7 @@ def test_chang_roberts_one_order(n: int, states: int, transitions: int, depth: i
     assert path[0].tolist() == machine.initial[0].tolist()
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(150))
 @given(tables(), st.tuples(*[st.integers(0, 15)] * 3))
 def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int]) -> None:

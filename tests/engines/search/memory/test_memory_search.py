@@ -54,6 +54,7 @@ def test_chang_roberts_one_order(n: int, states: int, transitions: int, depth: i
     assert search.fresh.sum() == states - 1
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(300))
 @given(tables(), st.tuples(*[st.integers(0, 15)] * 3))
 def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int]) -> None:

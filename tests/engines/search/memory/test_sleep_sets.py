@@ -91,9 +91,9 @@ def demand_nearest_error(search: Any, level: dict[tuple[int, ...], int], failed:
     assert search.level(search.error_state) == level[error] == min(level[state] for state in failed)
 
 
+@pytest.mark.soundness
 @seeded(cases(250))
 @given(components(False, True), st.sampled_from([1, 2]))
-@pytest.mark.middle
 def test_random_components(machine: Components, threads: int) -> None:
     level, failed = levels_of(machine)
     search = run(machine, True, threads)

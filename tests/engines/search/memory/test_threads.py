@@ -49,6 +49,7 @@ def everything(search: MemorySearch) -> dict[str, Any]:
     }
 
 
+@pytest.mark.soundness
 @settings(max_examples=cases(150), suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(tables(), st.tuples(*[st.integers(0, 15)] * 3), st.booleans(), st.integers(2, 4))
 def test_random_tables(
