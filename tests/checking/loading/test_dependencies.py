@@ -90,7 +90,7 @@ def test_a_plain_model_is_one_file_and_the_properties_belong_to_the_checker() ->
     (ring,) = dependencies_of(find_model("plain-ring")).files
     assert ring.name == "ring.py"
     names = {"/".join(path.parts[-2:]) for path in checker_files()}
-    assert {"specs/election.py", "language/model.py", "base/cache.py", "engines/search/search.py"} <= names
+    assert {"specs/election.py", "language/model.py", "base/cache.py", "search/search.py"} <= names
     assert "models/ring.py" not in names
 
 

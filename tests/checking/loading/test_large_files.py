@@ -51,7 +51,7 @@ def test_this_process_never_parses_the_table(tmp_path: Path, monkeypatch: pytest
     parsed = []
     original = compile
     monkeypatch.setattr("builtins.compile", lambda text, *a, **k: parsed.append(str(text)) or original(text, *a, **k))
-    (tmp_path / "table.py").write_text(source(0), encoding="utf-8")
+    (tmp_path / "table.py").write_text(source(Random(0)), encoding="utf-8")
 
     result = check(str(tmp_path / "table.py"), engine="explorer")
     assert len(result.violated["small"].trace.steps) == 2
