@@ -16,7 +16,7 @@ S = TypeVar("S", bound=Source)
 SECONDS_PER_ATTEMPT = 5
 """Without one of its guards, a model may have too many states."""
 
-SECONDS = 120
+SECONDS = 60
 
 
 class _TooSlow(BaseException):

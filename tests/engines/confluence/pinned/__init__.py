@@ -1,1 +1,1 @@
-"""Generated protocols that have shown a bug, kept as source so that the generators can change."""
+"""Generated protocols that have shown a bug or caught a mutant, kept as source so that generators can change."""
