@@ -1,4 +1,4 @@
-"""The checker as Python functions. What docs/python.md shows of it is tried by ``test_docs``."""
+"""The checker as Python functions. What docs/suites.md shows of it is tried by ``test_docs``."""
 
 from __future__ import annotations
 

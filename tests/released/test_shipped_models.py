@@ -97,5 +97,5 @@ def test_a_suite_with_a_fault_that_has_no_effect() -> None:
 
 
 def test_the_docs_name_each_correction() -> None:
-    page = (HERE.parents[1] / "docs" / "compatibility.md").read_text()
+    page = (HERE.parents[1] / "docs" / "upgrading.md").read_text()
     assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.version} | {one.description} |" not in page] == []

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from conclave.systems.programs.departures import DEPARTURES
 
-PAGE = Path(__file__).parents[3] / "docs" / "machine.md"
+PAGE = Path(__file__).parents[3] / "docs" / "program-reference.md"
 _HEADER = "| of | treatment | departure |\n| --- | --- | --- |\n"
 
 
