@@ -3,6 +3,7 @@
 The blocks of a page are taken in order, in an empty directory:
 
 * a block whose first line names a file (``# my_election.py``) is written to it;
+* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last Python file that was written;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: and more);
@@ -27,7 +28,7 @@ import pytest
 
 from conclave import assert_holds, check
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import shipped_models
+from conclave.checking.loading.find_model import shipped_models, unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.reports.evidence import trace_caption
@@ -77,12 +78,17 @@ class Reader:
     def __init__(self, capsys: pytest.CaptureFixture[str]) -> None:
         self._capsys = capsys
         self._names: dict[str, object] = {}
+        self._source = Path()
 
     def follow(self, block: Block) -> None:
         """Do what a block says."""
         file = _FILE.match(block.text)
         if file:
             Path(file[1]).write_text(block.text)
+            if block.language == "python":
+                self._source = Path(file[1])
+        elif block.language == "diff":
+            self._edit(block)
         elif block.language == "python":
             Path(f"line_{block.line}.py").write_text(block.text)
             for value in runpy.run_path(f"line_{block.line}.py").values():
@@ -93,6 +99,14 @@ class Reader:
             self._type(block)
         else:
             assert block.language == "text", f"nothing tries blocks of {block.language or 'no language'}"
+
+    def _edit(self, block: Block) -> None:
+        lines = block.text.splitlines(keepends=True)
+        old = "".join(line[1:] for line in lines if not line.startswith("+"))
+        new = "".join(line[1:] for line in lines if not line.startswith("-"))
+        text = self._source.read_text()
+        assert text.count(old) == 1, f"{self._source} must have these lines once:\n{old}"
+        self._source.write_text(text.replace(old, new))
 
     def _try_model(self, value: object) -> None:
         """A model that a page shows can be checked, and is right."""
@@ -124,6 +138,7 @@ class Reader:
         words = shlex.split(line, comments=True)
         self._capsys.readouterr()
         if words[0] == "conclave":
+            unload_edited()  # the reader starts a new process
             status = main(words[1:])
             output = "".join(self._capsys.readouterr())
         else:
@@ -172,6 +187,13 @@ def test_links_lead_somewhere(page: Path) -> None:
         if section:
             titles = re.findall(r"^#+ (.*)$", target.read_text(), re.M)
             assert section in {re.sub(r"[^\w -]", "", title).lower().replace(" ", "-") for title in titles}, link
+
+
+def test_the_tutorial_goes_on_with_the_model_of_the_readme() -> None:
+    def beginning(page: Path) -> list[str]:
+        return [block.text for block in blocks(page.read_text()) if block.language in ("python", "diff")][:2]
+
+    assert beginning(TOP / "docs" / "tutorial.md") == beginning(TOP / "README.md")
 
 
 def test_the_picture_is_what_is_drawn() -> None:
