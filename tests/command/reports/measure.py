@@ -55,7 +55,7 @@ def drawn(trace: Trace, folded: bool = False, ending: str = "✗ uniqueness viol
     """A run as reports show it on a desk and on a phone."""
     flow = message_flow(trace)
     idle = idle_steps(flow) | trace.aside if folded else frozenset[int]()
-    return [draw_sequence(flow, ending, True, idle, room).body for room in (DESKTOP_WIDTH, PHONE_WIDTH)]
+    return [draw_sequence(flow, ending, idle, room).body for room in (DESKTOP_WIDTH, PHONE_WIDTH)]
 
 
 def troubles(svg: str) -> list[str]:

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from conclave import UNLIMITED, Election, Var, check, rule, within
+from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.command.reports.flow import idle_steps, message_flow
 from conclave.command.reports.run_page import run_report
@@ -350,3 +351,15 @@ def test_a_chip_keeps_every_qualifier() -> None:
     page = run_report(check(Terms, bounded=True))
     assert "✓ uniqueness (up to the horizon)<" in page
     assert "✓ validity (up to the horizon, vacuously)<" in page
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_source_panels_and_chips_wrap_their_lines(chromium: Browser, tmp_path: Path, width: int) -> None:
+    chromium.size(width, 844)
+    name = "a property whose name does not fit on one line of a phone"
+    trace = run(find_model("bully")(n=3, crashes=1), "crash(i=2)", "notice(i=1)", "no_answer(i=1)")
+    opened(chromium, run_report(made_run(trace, name=name)), tmp_path)
+    assert "No higher node answered in time" in chromium.text(".source pre")
+    assert name in chromium.text(".chips")
+    too_wide = "return [...document.querySelectorAll(arguments[0])].filter(e => e.scrollWidth > e.clientWidth).length"
+    assert chromium.js(too_wide, ".source pre, .chips") == 0

@@ -141,7 +141,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     pictures = []
     for folded, name in variants:
         for width, device in ((DESKTOP_WIDTH, "desk"), (PHONE_WIDTH, "phone")):
-            drawing = draw_sequence(flow, caption, is_violation=caption.startswith("✗"), folded=folded, max_width=width)
+            drawing = draw_sequence(flow, caption, folded=folded, max_width=width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     diagram = element("div", *pictures, class_="diagram", tabindex=0)

@@ -8,6 +8,13 @@ function make(name, className, text) {
   return made;
 }
 
+function codeLine(number, text) {
+  const line = make("span", "code-line");
+  line.style.setProperty("--indent", text.length - text.trimStart().length);
+  line.append(make("span", "number", number), text);
+  return line;
+}
+
 class Player {
   constructor(root, data, onChange) {
     this.root = root;
@@ -291,8 +298,8 @@ class Player {
       block.append(make(k ? "summary" : "div", "muted mono", `${method.place} ${method.name}`));
       const pre = make("pre", "mono");
       method.lines.forEach((text, at) => {
-        const line = make("span", ran.includes(method.first + at) ? "code-line ran" : "code-line");
-        line.append(make("span", "number", String(method.first + at)), text);
+        const line = codeLine(method.first + at, text);
+        line.classList.toggle("ran", ran.includes(method.first + at));
         pre.append(line);
       });
       block.append(pre);

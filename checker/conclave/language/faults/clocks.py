@@ -99,7 +99,7 @@ class Clocks(Crashes):
 
     @fault(i=Crashes.Node)
     def crash(self, i: int) -> None:
-        """A node goes down, and with it all that is on its way to it."""
+        """A node crashes. The messages in transit to it are lost."""
         super().crash(i)
         self.paused[i] = False
         if self.__has_hangs__:

@@ -42,7 +42,7 @@ class Crashes(Model):
 
     @fault(i=Node)
     def crash(self, i: int) -> None:
-        """A node goes down, and with it all that is on its way to it."""
+        """A node crashes. The messages in transit to it are lost."""
         when(self.alive[i])
         if self.crashes != UNLIMITED:
             when(self.crashes_left > 0)
@@ -57,7 +57,7 @@ class Crashes(Model):
 
     @fault(i=Node)
     def restart(self, i: int) -> None:
-        """A node comes back; it knows what ``forget`` left."""
+        """A node restarts. Its variables keep their values, except those that the crash has reset."""
         when(not self.alive[i])
         if self.restarts != UNLIMITED:
             when(self.restarts_left > 0)

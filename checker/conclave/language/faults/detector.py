@@ -32,7 +32,7 @@ class FailureDetector(Partitions):
 
     @fault(i=Crashes.Node)
     def crash(self, i: int) -> None:
-        """A node goes down, and with it all that is on its way to it, and every wrong suspicion by it or of it."""
+        """A node crashes. The messages in transit to it are lost, and wrong suspicions by it or of it end."""
         super().crash(i)
         for j in self.Node:
             self.suspected[i][j] = False
@@ -40,7 +40,7 @@ class FailureDetector(Partitions):
 
     @fault(i=Crashes.Node, j=Crashes.Node)
     def suspect_wrongly(self, i: int, j: int) -> None:
-        """The failure detector of ``i`` takes the live ``j`` for dead."""
+        """The failure detector of ``i`` wrongly suspects the live node ``j``."""
         when(i != j and self.alive[i] and self.alive[j] and not self.suspected[i][j])
         if self.wrong_suspicions != UNLIMITED:
             when(self.wrong_suspicions_left > 0)
@@ -49,6 +49,6 @@ class FailureDetector(Partitions):
 
     @rule(i=Crashes.Node, j=Crashes.Node)
     def trust_again(self, i: int, j: int) -> None:
-        """The failure detector of ``i`` hears from ``j`` and takes its word back."""
+        """The failure detector of ``i`` hears from ``j`` and stops suspecting it."""
         when(self.suspected[i][j])
         self.suspected[i][j] = False

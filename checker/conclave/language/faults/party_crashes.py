@@ -66,7 +66,7 @@ def crash_rules(model: Any) -> Iterator[Rule]:
 def _crash_method(k: int, is_bounded: bool) -> Callable[..., None]:
 
     def crash(self: Any, party: int) -> None:
-        """A party goes down, and with it all that is on its way to it."""
+        """A party crashes. The messages in transit to it are lost."""
         when(self.party_is_up[party])
         if is_bounded:
             when(self.party_crashes_left[k] > 0)
@@ -82,7 +82,7 @@ def _crash_method(k: int, is_bounded: bool) -> Callable[..., None]:
 def _restart_method(k: int, is_bounded: bool) -> Callable[..., None]:
 
     def restart(self: Any, party: int) -> None:
-        """A party comes back; it knows what ``forget_party`` left."""
+        """A party restarts. Its variables keep their values, except those that the crash has reset."""
         when(not self.party_is_up[party])
         if is_bounded:
             when(self.party_restarts_left[k] > 0)

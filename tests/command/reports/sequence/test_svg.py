@@ -7,6 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED, Clocks, Network, receive, rule
+from conclave.command.reports.evidence import trace_player
 from conclave.command.reports.flow import message_flow
 from conclave.command.reports.sequence.svg import draw_sequence, sequence_svg
 from tests.command.reports.examples import Hasty, busy_run, random_run, run, two_leaders
@@ -74,3 +75,12 @@ def test_duplication_is_marked_on_the_arrow(n: int) -> None:
 def test_zero_width_still_gives_a_diagram() -> None:
     for trace in (run(Hasty(n=3)), two_leaders()):
         assert troubles(draw_sequence(message_flow(trace), "✗ violated", max_width=0).body) == []
+
+
+@pytest.mark.parametrize(
+    ("caption", "is_red"),
+    [("✗ uniqueness violated here", True), ("✓ goal: reached here", False), ("end of the loop", False), ("", False)],
+)
+def test_a_picture_colors_its_caption_as_the_report_does(caption: str, is_red: bool) -> None:
+    for view in (sequence_svg(two_leaders(), caption), trace_player(two_leaders(), "run", caption)):
+        assert ('class="end bad"' in view) == is_red

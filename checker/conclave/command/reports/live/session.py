@@ -91,7 +91,7 @@ class ExplorerSession:
             flow = message_flow(trace)
             width = request.get("room")
             max_width = width if isinstance(width, int) else DESKTOP_WIDTH
-            drawing = draw_sequence(flow, caption, is_violation=caption.startswith("✗"), max_width=max_width)
+            drawing = draw_sequence(flow, caption, max_width=max_width)
             return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
 
     def next(self, request: Mapping[str, Any]) -> dict[str, Any]:

@@ -61,13 +61,12 @@ class Drawing:
 def draw_sequence(
     flow: MessageFlow,
     caption: str = "",
-    is_violation: bool = False,
     folded: frozenset[int] = frozenset(),
     max_width: float = DESKTOP_WIDTH,
 ) -> Drawing:
     """Draw the diagram of a trace.
 
-    caption: the text under the last step, highlighted if ``is_violation``.
+    caption: the text under the last step, highlighted if it starts with ✗.
     folded: the steps to collapse.
     max_width: the width to fit, as long as the lanes stay legible.
     """
@@ -92,7 +91,7 @@ def draw_sequence(
         join(_draw_duplications(layout)),
         join(_draw_global_steps(layout)),
         join(_draw_partitions(layout)),
-        _draw_footer(layout, caption_lines, is_violation),
+        _draw_footer(layout, caption_lines, is_violation=caption.startswith("✗")),
         _gutter(layout, bracket),
         role="img",
         aria_label=f"Sequence diagram of {plural(len(flow.trace), 'step')}",
@@ -108,7 +107,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_svg(timeline, caption, styles)
 
-    drawing = draw_sequence(message_flow(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))
+    drawing = draw_sequence(message_flow(trace), caption)
     width = drawing.width
     height = _HEADER_HEIGHT + drawing.height
     body = element("g", drawing.body, transform=f"translate(0 {_HEADER_HEIGHT:g})")

@@ -57,10 +57,9 @@ class TimelinePlayer {
     const listing = make("pre");
     this.data.files[file].lines.forEach((text, k) => {
       const isThis = (place) => place && place[0] === file && place[1] === k + 1;
-      const line = make("span", "code-line");
+      const line = codeLine(k + 1, text);
       line.classList.toggle("ran", entry.ran.some(isThis));
       line.classList.toggle("here", Boolean(isThis(entry.at)));
-      line.append(make("span", "number", k + 1), text);
       listing.append(line);
       const threads = entry.threads.filter(isThis).map((thread) => thread[2]);
       if (threads.length) listing.append(make("span", "code-line waits", `▲ waiting here: ${threads.join(", ")}`));
