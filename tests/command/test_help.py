@@ -32,7 +32,7 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
         ("partial order", "# Partial-order reduction"),
         ("majority", "### Majorities"),
         ("exit status", "## Exit status"),
-        ("Permutations", "## Types and variables"),  # in no heading
+        ("Permutations", "## Initial values"),  # in no heading
         ("run", "usage: conclave run"),
         ("code", "# Check a program"),  # the names of released pages and sections
         ("code", "# Actors"),
