@@ -20,7 +20,6 @@ from conclave.systems.programs.departures import DEPARTURES, Treatment
 from conclave.systems.programs.drivers import hooks
 from conclave.systems.programs.loading import at_import, library
 from tests.random_cases import large, middle
-from tests.systems.programs.departure_table import PAGE, page_with_table
 from tests.systems.programs.real_postgres import LOG_IN, request
 from tests.systems.programs.test_programs import write_program
 
@@ -135,12 +134,6 @@ def test_a_verdict_names_what_a_server_simplifies(tmp_path, server):
     line = getattr(departures, f"{server.__name__.removesuffix('Server').upper()}_ALONE")
     members = f"store = Party('store', actor=conclave.{server.__name__})"
     assert line in run(tmp_path, "time.sleep(1); self.leader = 0", members, "import conclave", n=1).assumptions
-
-
-@pytest.mark.quick
-def test_the_manual_has_the_table():
-    assert departures.NO_TYPING in PAGE.read_text()
-    assert PAGE.read_text() == page_with_table(), "run python -m tests.systems.programs.departure_table"
 
 
 def run(directory, main, members="", top="", checked="uniqueness", **parameters):

@@ -105,6 +105,13 @@ def test_an_example_has_two_leaders_only_with_its_mistake(file, library, wrong):
     assert (list(run.violated), run.holds) == (["uniqueness"] * wrong, not wrong)
 
 
+@pytest.mark.parametrize("work", [large(5), large(20)])
+def test_a_job_under_a_lock_of_consul_is_alone_only_if_it_ends_before_the_next_begins(work):
+    run = check(EXAMPLES / "consul_job.py", n=2, work=work)
+    overlaps = work > 15
+    assert (list(run.violated), run.holds) == (["uniqueness"] * overlaps, not overlaps)
+
+
 @pytest.mark.parametrize(
     ("name", "words"),
     [("Unreachable", "Portless has no port"), ("Ensemble", "leave count= out"), large("Timing", "no times of nodes")],

@@ -25,8 +25,7 @@
 A class with ``leader_within`` gets the rules of ``leaderless.py``, which count the ticks without a leader.
 ``directory.py`` is the party that holds a shared directory, and ``collector.py`` runs the finalizers of garbage.
 
-``departures.py`` lists all that the machine replaces or simplifies, with the lines that verdicts print. After a change,
-``python -m tests.systems.programs.departure_table`` rewrites its table in the manual.
+``departures.py`` lists all that the machine replaces or simplifies, with the lines that verdicts print.
 ``tests/systems/programs/comparisons/`` holds the machine against real processes and servers; a new stand-in gets a
 template there.
 """

@@ -1,7 +1,13 @@
 """Each place at which the virtual machine departs from CPython, Linux, a library or a server, and what follows from it.
 
-The constants are the lines that a verdict prints if a run has used the departure. The manual's table is made from
-``DEPARTURES``, and the tests require an entry for each name that the loader replaces.
+The constants are the lines that a verdict prints if a run has used the departure. The tests require an entry in
+``DEPARTURES`` for each name that the loader replaces. Its treatment says what follows if a run uses the departure:
+
+* exact: the program sees no difference;
+* explored: the search tries each outcome;
+* named: a "holds" prints the line after ``note: assumed:``;
+* unknown: nothing holds;
+* refused: the check ends with an error that names the line.
 """
 
 from enum import Enum
