@@ -43,9 +43,6 @@ FRONT_DOORS = ("__init__", "__main__", "errors", "actors")
 """Public import paths, which only forward."""
 
 CIRCLES_FOR_TYPES = {
-    ("engines.every_n.translation.", "engines.every_n.translation.translator"): (
-        "The translator and the functions for its kinds of nodes call each other, as expressions nest."
-    ),
     ("engines.search.search", "engines.search.memory.memory_search"): (
         "Any search can be asked for its states in memory, which only this kind of search has."
     ),

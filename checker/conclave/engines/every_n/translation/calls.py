@@ -15,13 +15,14 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from types import FunctionType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, symbolic_values, variables
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import TermWitness
 from conclave.engines.every_n.translation.formulas import HAVOC_PREFIX
 from conclave.engines.every_n.translation.history import history_of, link_history
@@ -70,9 +71,6 @@ from conclave.language.timers import count_down, runs
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.library import is_tabulated
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
-
 MAX_UNROLLED_RANGE = 256
 """A constant range up to this length becomes a list. A longer one is quantified over."""
 _WITNESSED_MASK_BITS = 32
@@ -112,7 +110,7 @@ def _timers(translator: TranslatorState, *clock: Any) -> Iterator[tuple[Leaf, tu
             yield leaf, (*fixed_keys, *free_keys), free_keys
 
 
-def call(ctx: RuleTranslator, node: core.Call) -> Any:
+def call(ctx: Evaluator, node: core.Call) -> Any:
     callee = ctx.evaluate(node.callee)
     if callee is ever and not node.keywords:
         return _ever(ctx, [ctx.evaluate(arg) for arg in node.arguments])
@@ -128,7 +126,7 @@ def call(ctx: RuleTranslator, node: core.Call) -> Any:
     return apply_callee(ctx, callee, given[:count], named)
 
 
-def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
+def apply_callee(ctx: Evaluator, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     if isinstance(callee, Method) and callee.place is not None:
         return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method) and callee.function is None:
@@ -185,7 +183,7 @@ def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
     return kind.value(parts)
 
 
-def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
+def _ever(ctx: Evaluator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
     if ctx.is_rule:
         raise Untranslatable("in a rule", "use ever(...) in a lemma only")
@@ -211,7 +209,7 @@ def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     )
 
 
-def _ever_in_transit(ctx: RuleTranslator, link: Place) -> SymbolicCollection:
+def _ever_in_transit(ctx: Evaluator, link: Place) -> SymbolicCollection:
     history = link_history(link.leaf)
     sent = ctx.vocabulary.histories.setdefault(history.leaf.name, history).leaf
     kind = link.kind
@@ -220,7 +218,7 @@ def _ever_in_transit(ctx: RuleTranslator, link: Place) -> SymbolicCollection:
     )
 
 
-def _counted(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
+def _counted(ctx: Evaluator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``counted(self.count[i])``: the ghost set of a tally."""
     tallies = ctx.vocabulary.tallies
     if len(args) != 1 or not isinstance(args[0], Place) or not args[0].is_scalar or args[0].leaf.name not in tallies:
@@ -230,7 +228,7 @@ def _counted(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     return SymbolicCollection(ctx.vocabulary.node_kind, members, is_set=True)
 
 
-def _copies_of(ctx: RuleTranslator, link: SymbolicCollection, message: Any, /) -> Term:
+def _copies_of(ctx: Evaluator, link: SymbolicCollection, message: Any, /) -> Term:
     """Translate ``between(i, j).count(message)``, which is exact if the translation counts copies."""
     assert link.weight is not None
     fits, parts = as_element(ctx, link.kind, message)
@@ -242,7 +240,7 @@ def _copies_of(ctx: RuleTranslator, link: SymbolicCollection, message: Any, /) -
     return z3.If(z3.And(fits, link.kind.contains(value)), copies, 0)
 
 
-def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
+def _is_node_variable(ctx: Evaluator, place: Any) -> bool:
     if not isinstance(place, Place) or not place.is_value or place.leaf.keys != (ctx.vocabulary.node_kind,):
         return False
     return bool(place.leaves == ctx.vocabulary.attribute(place.leaf.variable).leaves)
@@ -252,7 +250,7 @@ def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
 
 
 def _call_variable_method(
-    ctx: RuleTranslator, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]
+    ctx: Evaluator, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]
 ) -> Any:
     if place.leaf.is_network:
         methods = _NETWORK_METHODS
@@ -274,7 +272,7 @@ def _call_variable_method(
     return _call_checked(methods[name], ctx, receiver, *arguments, **named)
 
 
-def _entries(ctx: RuleTranslator, place: Place, /, *, with_keys: bool) -> symbolic_values.Image:
+def _entries(ctx: Evaluator, place: Place, /, *, with_keys: bool) -> symbolic_values.Image:
     """Translate ``values()`` or ``items()`` of a map."""
     kind = place.leaf.keys[len(place.keys)]
     key = ctx.fresh("key", kind)
@@ -289,7 +287,7 @@ def _link(network: Place, source: Any, target: Any) -> Place:
     return replace(network, keys=(variables.next_key(network, source), variables.next_key(network, target)))
 
 
-def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, message: Any) -> None:
+def _send(ctx: Evaluator, network: Place, /, source: Any, target: Any, message: Any) -> None:
     leaf = network.leaf
     ends = _link(network, source, target).keys
     keys = (*ends, *parts_of(network.kind, message))
@@ -305,11 +303,11 @@ def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, mess
     ctx.write(leaf, Write(z3.And(ctx.path, arrives), keys, new_value))
 
 
-def _between(ctx: RuleTranslator, network: Place, /, source: Any, target: Any) -> SymbolicCollection:
+def _between(ctx: Evaluator, network: Place, /, source: Any, target: Any) -> SymbolicCollection:
     return variables.contents(ctx, _link(network, source, target))
 
 
-def _remove(ctx: RuleTranslator, place: Place, element: Any, /) -> None:
+def _remove(ctx: Evaluator, place: Place, element: Any, /) -> None:
     ctx.require(term(variables.contains(ctx, place, element)))  # otherwise it is a model error
     variables.set_membership(ctx, place, element, FALSE)
 
@@ -337,7 +335,7 @@ _QUEUE_METHODS: dict[str, Callable[..., Any]] = {"append": variables.append_to_q
 # Methods that all models have.
 
 
-def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
+def call_hook(ctx: Evaluator, name: str, *arguments: Term) -> Term:
     """Translate a call of an optional predicate of the model. It is true if the model does not define it."""
     function = ctx.vocabulary.attribute(name)
     if function is None:
@@ -352,7 +350,7 @@ def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
     return as_term(value)
 
 
-def is_up(ctx: RuleTranslator, /, party: Any) -> Term:
+def is_up(ctx: Evaluator, /, party: Any) -> Term:
     """Return the condition that a node or external process is up, so that it takes steps and receives messages."""
     parties = ctx.vocabulary.parties
     party = term(party)
@@ -364,7 +362,7 @@ def is_up(ctx: RuleTranslator, /, party: Any) -> Term:
         return z3.If(parties.contains(party), is_party_up, call_hook(ctx, "is_alive", party))
 
 
-def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
+def _disconnect(ctx: Evaluator, /, node: Any, source: Any = None) -> None:
     """Drop all messages in transit to ``node``, or only those from ``source``."""
     if is_term(source) and z3.is_int(source) and not ctx.is_valid(source != NIL, on_path=True):
         raise Untranslatable("whose source may be None", "test that before, with if")
@@ -379,7 +377,7 @@ def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
             variables.clear(ctx, _link(Place(net.leaves, net.kind), sender, node), all_senders)
 
 
-def _side_of(ctx: RuleTranslator, /, apart: Any, node: Any) -> Term:
+def _side_of(ctx: Evaluator, /, apart: Any, node: Any) -> Term:
     """Let a partition put each node on an arbitrary side, since a bit mask of n bits is not linear arithmetic."""
     side = z3.Function(f"{HAVOC_PREFIX}side", *[z3.IntSort()] * 2, z3.BoolSort())
     member = ctx.vocabulary.node_kind
@@ -403,31 +401,31 @@ _INTRINSICS: dict[Any, Callable[..., Any]] = {
 # Builtins.
 
 
-def builtin(ctx: RuleTranslator, node: core.Builtin) -> Any:
+def builtin(ctx: Evaluator, node: core.Builtin) -> Any:
     if node.name not in BUILTINS:
         raise Untranslatable(remedy=_BUILTIN_REMEDIES.get(node.name, "go through self.Node, and use indices"))
     return BUILTINS[node.name](ctx, *node.arguments)
 
 
-def _when(ctx: RuleTranslator, condition: core.Expression) -> None:
+def _when(ctx: Evaluator, condition: core.Expression) -> None:
     guard = ctx.condition(condition)
     if ctx.is_read_only:
         raise Untranslatable(remedy="write it as a statement of its own", subject="when(...) inside of a condition")
     ctx.require(guard)
 
 
-def _within(ctx: RuleTranslator, condition: core.Expression) -> None:
+def _within(ctx: Evaluator, condition: core.Expression) -> None:
     """Only record the bound, since a proof need not end at the horizon. See ``coverage.py``."""
     is_exceeded = ctx.on_path(z3.Not(as_term(ctx.value(condition))))
     if as_bool(is_exceeded) is not False:
         ctx.bounds.append(Bound(condition, is_exceeded))
 
 
-def _for_effects(ctx: RuleTranslator, value: core.Expression) -> None:
+def _for_effects(ctx: Evaluator, value: core.Expression) -> None:
     ctx.value(value)
 
 
-def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
+def _len(ctx: Evaluator, collection: core.Expression) -> Any:
     items = ctx.evaluate(collection)
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return variables.queue_length(ctx, items)
@@ -450,12 +448,12 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     return length(ctx, items)
 
 
-def _abs(ctx: RuleTranslator, value: core.Expression) -> Any:
+def _abs(ctx: Evaluator, value: core.Expression) -> Any:
     operand = number(ctx.value(value))
     return z3.If(operand < 0, -operand, operand) if is_term(operand) else abs(operand)
 
 
-def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
+def _range(ctx: Evaluator, *bounds: core.Expression) -> Any:
     start, stop, step = map(number, ctx.operands(bounds))
     if is_term(step) or step == 0:
         raise Untranslatable("whose step is no constant other than 0")
@@ -471,7 +469,7 @@ def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
     return symbolic_values.all_of(ScalarKind("number", z3.IntSort(), term(start), term(stop)))
 
 
-def _text(ctx: RuleTranslator, values: core.Expression, formats: core.Expression) -> object:
+def _text(ctx: Evaluator, values: core.Expression, formats: core.Expression) -> object:
     """Return an opaque value, since a formatted string can only be printed."""
     ctx.value(values)
     return object()

@@ -14,12 +14,13 @@ from dataclasses import replace
 from enum import Enum
 from functools import partial, reduce
 from types import FunctionType, ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, operators, symbolic_values, variables
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.formulas import subterms
 from conclave.engines.every_n.translation.frames import merge_names
 from conclave.engines.every_n.translation.kinds import declared_value
@@ -54,14 +55,11 @@ from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
-
 MAX_SMALL_CONSTANT = 2
 """The smallest instances already reach both outcomes of a comparison with a constant up to this value."""
 
 
-def local(ctx: RuleTranslator, node: core.Local) -> Any:
+def local(ctx: Evaluator, node: core.Local) -> Any:
     if node.name not in ctx.frame.names:
         raise Untranslatable("which may have no value here", "give it one before")
     value = ctx.frame.names[node.name]
@@ -70,14 +68,14 @@ def local(ctx: RuleTranslator, node: core.Local) -> Any:
     return objects.narrow(ctx, value)
 
 
-def outer(ctx: RuleTranslator, node: core.Outer) -> Any:
+def outer(ctx: Evaluator, node: core.Outer) -> Any:
     try:
         return from_python(ctx.frame.function.outer(node.name))
     except KeyError:
         raise Untranslatable("which is not defined") from None
 
 
-def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
+def attribute(ctx: Evaluator, node: core.Attribute) -> Any:
     name = node.name
     if isinstance(node.base, core.Super):
         return _super_attribute(ctx, node.base, name)
@@ -94,7 +92,7 @@ def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
     return _value_attribute(ctx, ctx.load(base), name)
 
 
-def _super_attribute(ctx: RuleTranslator, base: core.Super, name: str) -> Any:
+def _super_attribute(ctx: Evaluator, base: core.Super, name: str) -> Any:
     mro = ctx.vocabulary.cls.__mro__
     bases = mro[mro.index(base.after) + 1 :] if base.after in mro else ()
     member = next((vars(cls)[name] for cls in bases if name in vars(cls)), None)
@@ -103,7 +101,7 @@ def _super_attribute(ctx: RuleTranslator, base: core.Super, name: str) -> Any:
     return _bind_member(ctx, member)
 
 
-def _value_attribute(ctx: RuleTranslator, base: Any, name: str) -> Any:
+def _value_attribute(ctx: Evaluator, base: Any, name: str) -> Any:
     """Return an attribute of a value, as opposed to one of the model or of a state variable."""
     if is_open_sequence(base):
         raise Untranslatable(remedy=WHAT_WORKS)
@@ -126,7 +124,7 @@ def _value_attribute(ctx: RuleTranslator, base: Any, name: str) -> Any:
     raise Untranslatable
 
 
-def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
+def _self_attribute(ctx: Evaluator, name: str) -> Any:
     vocabulary = ctx.vocabulary
     member = vocabulary.attribute(name)
     parameter = vocabulary.cls.declared_parameters.get(name)
@@ -152,7 +150,7 @@ def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
     return _bind_member(ctx, member)
 
 
-def _bind_member(ctx: RuleTranslator, member: Any) -> Any:
+def _bind_member(ctx: Evaluator, member: Any) -> Any:
     """Apply the descriptor protocol to a member of the model's class."""
     if isinstance(member, FunctionType):
         return Method(member)
@@ -167,7 +165,7 @@ def _bind_member(ctx: RuleTranslator, member: Any) -> Any:
     return from_python(member)
 
 
-def index(ctx: RuleTranslator, node: core.Index) -> Any:
+def index(ctx: Evaluator, node: core.Index) -> Any:
     base = ctx.evaluate(node.base)
     with ctx.forbid_changes(base):
         key = ctx.value(node.index)
@@ -199,7 +197,7 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
     raise Untranslatable
 
 
-def display(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
+def display(ctx: Evaluator, node: core.CollectionLiteral) -> Any:
     if node.kind == "dict":
         raise Untranslatable("a dict", "use a Map variable, or a dict that is a constant of the module")
     if node.kind != "set" and any(isinstance(item, core.Spread) for item in node.items):
@@ -207,7 +205,7 @@ def display(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
     return {"tuple": tuple, "list": symbolic_values.ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))
 
 
-def _with_spreads(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
+def _with_spreads(ctx: Evaluator, node: core.CollectionLiteral) -> Any:
     """Translate a display such as ``(*ids, i)`` as a concatenation."""
     values = ctx.operands([item.value if isinstance(item, core.Spread) else item for item in node.items])
     pieces = []
@@ -224,17 +222,17 @@ def _with_spreads(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
     return result
 
 
-def unary(ctx: RuleTranslator, node: core.Unary) -> Any:
+def unary(ctx: Evaluator, node: core.Unary) -> Any:
     value = number(ctx.value(node.operand))
     return {"+": value, "-": -value, "~": -value - 1}[node.operator]
 
 
-def binary(ctx: RuleTranslator, node: core.Binary) -> Any:
+def binary(ctx: Evaluator, node: core.Binary) -> Any:
     left, right = ctx.operands([node.left, node.right])
     return operators.binary(ctx, node.operator, left, right)
 
 
-def compare(ctx: RuleTranslator, node: core.Compare) -> Any:
+def compare(ctx: Evaluator, node: core.Compare) -> Any:
     left = ctx.evaluate(node.left)
     a = ctx.load(left)
     with ctx.forbid_changes(left):
@@ -266,7 +264,7 @@ def _has_large_constant(value: Any) -> bool:
     return type(value) is int and abs(value) > MAX_SMALL_CONSTANT
 
 
-def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
+def junction(ctx: Evaluator, node: core.Junction) -> Any:
     """Translate ``and`` or ``or`` with short-circuit evaluation."""
     values: list[Any] = []
     continues: list[Term] = []
@@ -297,7 +295,7 @@ def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
     return _first_decisive(ctx, node.is_and, values, continues)
 
 
-def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], continues: list[Term]) -> Any:
+def _first_decisive(ctx: Evaluator, is_and: bool, values: list[Any], continues: list[Term]) -> Any:
     """Return the first operand that decides. ``continues`` has the condition for evaluating each next operand."""
     if all(map(is_boolean, values)):
         if values[-1] is (not is_and) or len(values) == 1:
@@ -311,7 +309,7 @@ def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], contin
     return result
 
 
-def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
+def conditional(ctx: Evaluator, node: core.Conditional) -> Any:
     condition = ctx.condition(node.condition)
     frame = ctx.frame
     if (is_true := as_bool(condition)) is not None:
@@ -330,13 +328,13 @@ def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
     return choose(ctx, condition, if_true, if_false)
 
 
-def let(ctx: RuleTranslator, node: core.Let) -> Any:
+def let(ctx: Evaluator, node: core.Let) -> Any:
     value = ctx.value(node.value)
     ctx.frame.names[node.name] = value
     return ctx.value(node.result)
 
 
-def closure(ctx: RuleTranslator, node: core.Lambda) -> Closure:
+def closure(ctx: Evaluator, node: core.Lambda) -> Closure:
     """Translate an inner function. It may capture only names that are assigned once."""
     inner = node.function
     enclosing = ctx.frame.function

@@ -6,10 +6,11 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.frames import poisoned
 from conclave.engines.every_n.translation.operators import equal, term
 from conclave.engines.every_n.translation.records import SetLiteral, parts_of, substitute
@@ -19,9 +20,6 @@ from conclave.engines.every_n.translation.symbolic_state import TranslatorState
 from conclave.engines.every_n.translation.symbolic_values import Image, SymbolicCollection, Untranslatable
 from conclave.engines.every_n.translation.writes import LoopVariable
 from conclave.semantics.frontend import core
-
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 
 @dataclass(frozen=True, eq=False)
@@ -77,7 +75,7 @@ def as_generator(iterable: core.Expression) -> core.Generator:
 
 
 @contextmanager
-def generator_scope(ctx: RuleTranslator, generator: core.Generator) -> Iterator[None]:
+def generator_scope(ctx: Evaluator, generator: core.Generator) -> Iterator[None]:
     """Open the scope of a generator. Python may stop it early, so it must not write state or outer names."""
     frame = ctx.frame
     assigned = poisoned(core.assigned(generator), "which a comprehension assigns", generator)
@@ -89,9 +87,7 @@ def generator_scope(ctx: RuleTranslator, generator: core.Generator) -> Iterator[
 
 
 @contextmanager
-def bind_target(
-    ctx: RuleTranslator, clause: core.Clause, value: Any, source: Source | None = None
-) -> Iterator[list[Term]]:
+def bind_target(ctx: Evaluator, clause: core.Clause, value: Any, source: Source | None = None) -> Iterator[list[Term]]:
     """Bind the target of a clause, and yield its conditions up to the first that is false."""
     names = ctx.frame.names
     loop_vars = ctx.loop_vars
@@ -114,7 +110,7 @@ def bind_target(
     ctx.filters = filters
 
 
-def elements_of(ctx: RuleTranslator, clause: core.Clause, consumer: str) -> list[tuple[Any, Source | None, Term]]:
+def elements_of(ctx: Evaluator, clause: core.Clause, consumer: str) -> list[tuple[Any, Source | None, Term]]:
     """Return the values of a clause's target, each with its source and the condition that it is present.
 
     ``consumer``: the kind of reduction that gets the values.
@@ -146,7 +142,7 @@ def elements_of(ctx: RuleTranslator, clause: core.Clause, consumer: str) -> list
 
 
 def cases_of_reduction(
-    ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = lambda value: value
+    ctx: Evaluator, node: core.Reduce, then: Callable[[Any], Any] = lambda value: value
 ) -> list[Case]:
     """Return the cases of a collection or generator in order, applying ``then`` in the scope of each."""
     over = node.over
@@ -179,7 +175,7 @@ def cases_of_reduction(
         return expand(generator.clauses)
 
 
-def eager_argument(ctx: RuleTranslator, node: core.Expression) -> Any:
+def eager_argument(ctx: Evaluator, node: core.Expression) -> Any:
     """Evaluate a key or default. Python does so before the generator, which is equivalent if it has no effects."""
     if core.assigned(node):
         raise Untranslatable("with := in its last argument")

@@ -14,12 +14,13 @@ import operator
 from collections.abc import Callable
 from contextlib import suppress
 from types import FunctionType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import signature
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.formulas import is_havoc, subterms
 from conclave.engines.every_n.translation.operators import special_method
 from conclave.engines.every_n.translation.records import RecordKind
@@ -32,9 +33,6 @@ from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
 from conclave.language.params import PerNodeParameter
 from conclave.language.timers import Ticks
-
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 _INSIDE = "inside a record, a message or a set"
 _OWN_VARIABLE = "give the collection a variable of its own: Map(Node, Set(...))"
@@ -49,7 +47,7 @@ _REFUSALS = {
 }
 
 
-def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
+def kind_of(ctx: Evaluator, declared: Domain[Any]) -> Any:
     """Translate a declared type. Raises ``ModelMistake`` if it is not supported."""
     vocabulary = ctx.vocabulary
     if id(declared) in vocabulary.declared and not isinstance(declared, domains.Fifo):
@@ -83,7 +81,7 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     return _declare_number_kind(ctx, declared)
 
 
-def exact_kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
+def exact_kind_of(ctx: Evaluator, declared: Domain[Any]) -> Any:
     """Translate a type whose values the formulas have to tell apart: any but that of a message."""
     kind = kind_of(ctx, declared)
     if has_sequence(kind):
@@ -92,7 +90,7 @@ def exact_kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     return kind
 
 
-def _declare_number_kind(ctx: RuleTranslator, declared: Domain[Any]) -> ScalarKind:
+def _declare_number_kind(ctx: Evaluator, declared: Domain[Any]) -> ScalarKind:
     """Translate a type of integers, and enter it in the vocabulary. Raises ``ModelMistake`` for any other type."""
     vocabulary = ctx.vocabulary
     if type(declared) is Counter:
@@ -122,7 +120,7 @@ def _unsupported(declared: Domain[Any]) -> ModelMistake:
     return ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
 
 
-def _record_kind(ctx: RuleTranslator, declared: domains.Record) -> RecordKind:
+def _record_kind(ctx: Evaluator, declared: domains.Record) -> RecordKind:
     variants: list[tuple[RecordKind, list[str]]] = []
     if isinstance(declared, domains.Variants):
         slots = ([list(declared.fields)[k] for k in indices] for indices in declared.field_indices)
@@ -138,7 +136,7 @@ def _record_kind(ctx: RuleTranslator, declared: domains.Record) -> RecordKind:
     return RecordKind(name, fields, cls=cls, variants=variants)
 
 
-def bound(ctx: RuleTranslator, value: Any, declared: Domain[Any]) -> Term:
+def bound(ctx: Evaluator, value: Any, declared: Domain[Any]) -> Term:
     """Translate a bound of a type, which may be an expression over parameters or a function of the model."""
     result = declared_value(ctx, value)
     if isinstance(result, int):
@@ -150,7 +148,7 @@ def bound(ctx: RuleTranslator, value: Any, declared: Domain[Any]) -> Term:
     raise ModelMistake(f"{subject} cannot be translated for every n", REMEDY, declared.position)
 
 
-def declared_value(ctx: RuleTranslator, value: Any) -> Any:
+def declared_value(ctx: Evaluator, value: Any) -> Any:
     """Evaluate an argument of a declaration. Return ``Anything`` if it cannot be expressed for every n."""
     if isinstance(value, Expression):
         parameters = ctx.vocabulary.cls.declared_parameters

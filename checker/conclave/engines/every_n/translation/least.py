@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 import z3
 
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.generators import (
     Case,
     Source,
@@ -31,9 +32,6 @@ from conclave.engines.every_n.translation.symbolic_values import (
 from conclave.engines.every_n.translation.writes import LoopVariable
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
-
 _MISSING = object()
 """Stands for an absent default or result. None cannot, because it is a valid default."""
 
@@ -45,7 +43,7 @@ _NOT_ONE_COLLECTION = "which does not go through one collection, such as self.No
 _USE_EXTREME = "use min(...) or max(...), or count with sum"
 
 
-def extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def extreme(ctx: Evaluator, node: core.Reduce) -> Any:
     cases = _keyed_cases(ctx, node)
     tie: Tie = None
     if node.key is not None and _may_tie(cases):
@@ -53,7 +51,7 @@ def extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
     return _best(ctx, node, cases, "<" if node.kind == "min" else ">", tie)
 
 
-def _keyed_cases(ctx: RuleTranslator, node: core.Reduce) -> list[Case]:
+def _keyed_cases(ctx: Evaluator, node: core.Reduce) -> list[Case]:
     """Return cases that yield (value, key) pairs."""
     key = None if node.key is None else eager_argument(ctx, node.key)
     return cases_of_reduction(ctx, node, lambda item: (item, item if key is None else ctx.apply(key, [item])))
@@ -72,7 +70,7 @@ def _may_tie(cases: Sequence[Case]) -> bool:
     return True
 
 
-def first_yielded(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def first_yielded(ctx: Evaluator, node: core.Reduce) -> Any:
     """Translate ``next`` as the element with the least position."""
     is_iterator = isinstance(node.over, core.Builtin) and node.over.name in ("iter", "reversed")
     if not isinstance(node.over, core.Generator) and not is_iterator:
@@ -90,7 +88,7 @@ def _position(case: Case) -> Term:
     return case.variables[0] if position is None else position(case.variables[0])
 
 
-def sorted_list(ctx: RuleTranslator, node: core.Reduce) -> Image:
+def sorted_list(ctx: Evaluator, node: core.Reduce) -> Image:
     """Translate ``sorted`` with a key or with ``reverse``."""
     is_reversed = node.reverse is not None and as_bool(term(eager_argument(ctx, node.reverse)))
     if is_reversed is None:
@@ -128,7 +126,7 @@ def _only_piece(collection: Any) -> tuple[SymbolicCollection, Callable[[Any], An
     return None
 
 
-def element_at(ctx: RuleTranslator, collection: SymbolicCollection | Image, index: Any) -> Any:
+def element_at(ctx: Evaluator, collection: SymbolicCollection | Image, index: Any) -> Any:
     """Translate ``collection[0]`` or ``collection[-1]``. An empty list is a model error, so any value will do."""
     if type(index) is not int or index not in (0, -1):
         raise Untranslatable("which is neither the first nor the last element of a list", _USE_EXTREME)
@@ -157,7 +155,7 @@ def _by_position(collection: SymbolicCollection | Image) -> Sorting:
     return Sorting(items, lambda element: (value(element), position(element)), is_reversed=False, may_tie=False)
 
 
-def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[Case], order: str, tie: Tie) -> Any:
+def _best(ctx: Evaluator, node: core.Reduce, cases: Sequence[Case], order: str, tie: Tie) -> Any:
     """Return the value whose key is extreme under ``order``. Each case yields a (value, key) pair."""
     default = _MISSING if node.default is None else eager_argument(ctx, node.default)
     if any(case.sources for case in cases):

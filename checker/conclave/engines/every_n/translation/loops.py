@@ -15,11 +15,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import TermWitness
 from conclave.engines.every_n.translation.formulas import is_unsat, subterms, symbols_in
 from conclave.engines.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
@@ -51,9 +52,6 @@ from conclave.engines.every_n.translation.writes import (
 )
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
-
 RLIMIT = 200_000
 """Z3's resource limit for showing that iterations are independent."""
 
@@ -61,7 +59,7 @@ Outcomes = Sequence[tuple[Term, Any]]
 """The paths that leave a loop, each with its condition and its result."""
 
 
-def loop(ctx: RuleTranslator, node: core.For) -> None:
+def loop(ctx: Evaluator, node: core.For) -> None:
     items = ctx.collection(node.over)
     if is_sequence(items):
         breaks = _unroll(ctx, node, items)
@@ -76,7 +74,7 @@ def loop(ctx: RuleTranslator, node: core.For) -> None:
         ctx.path = z3.simplify(z3.Or(ctx.path, *(path for path, _ in breaks)))
 
 
-def _run_body(ctx: RuleTranslator, node: core.For, value: Any) -> list[Exit]:
+def _run_body(ctx: Evaluator, node: core.For, value: Any) -> list[Exit]:
     """Execute the body once, and return the paths that break out of the loop."""
     frame = ctx.frame
     iteration = Iteration()
@@ -88,7 +86,7 @@ def _run_body(ctx: RuleTranslator, node: core.For, value: Any) -> list[Exit]:
     return iteration.breaks
 
 
-def _unroll(ctx: RuleTranslator, node: core.For, values: Sequence[Any]) -> list[Exit]:
+def _unroll(ctx: Evaluator, node: core.For, values: Sequence[Any]) -> list[Exit]:
     breaks: list[Exit] = []
     for value in values:
         before = ctx.path
@@ -99,7 +97,7 @@ def _unroll(ctx: RuleTranslator, node: core.For, values: Sequence[Any]) -> list[
     return breaks
 
 
-def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items: SymbolicCollection) -> list[Exit]:
+def _parallel_loop(ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection) -> list[Exit]:
     """Execute all iterations at once. No iteration may write what another reads or writes."""
     frame = ctx.frame
     start = next(ctx.vocabulary.fresh_ids)
@@ -199,7 +197,7 @@ def _may_exit(body: Sequence[core.Statement], counts_break: bool) -> bool:
 
 
 def _loop_variable(
-    ctx: RuleTranslator, node: core.For, kind: ScalarKind, items: SymbolicCollection
+    ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection
 ) -> tuple[Term, Term, Term]:
     """Return the loop's variable, the value of its target in that iteration, and the range of the variable.
 
@@ -223,7 +221,7 @@ def _loop_variable(
     return variable, variable, items.contains(variable)
 
 
-def _ring_origins(ctx: RuleTranslator, node: core.For, name: str) -> Iterator[Term]:
+def _ring_origins(ctx: Evaluator, node: core.For, name: str) -> Iterator[Term]:
     """Yield each i for which the loop contains (i + ``name``) % n."""
     for child in core.walk(node):
         match child:

@@ -7,11 +7,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from enum import Enum, EnumMeta
 from types import NoneType, UnionType
-from typing import TYPE_CHECKING, Any, get_args
+from typing import Any, get_args
 
 import z3
 
 from conclave.base.annotations import signature_of
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.formulas import is_unsat
 from conclave.engines.every_n.translation.operators import is_concrete, is_sequence, select, special_method
 from conclave.engines.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
@@ -20,9 +21,6 @@ from conclave.engines.every_n.translation.symbolic_state import RLIMIT
 from conclave.engines.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
 from conclave.language.data.data_types import custom_behavior, field_defaults, field_names, is_record_class
 from conclave.semantics.frontend import core
-
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
 
 MAX_CONSTANT_ITEMS = 4096
 """A longer collection in the model's module is not converted item by item."""
@@ -56,7 +54,7 @@ def construct(cls: type, arguments: Sequence[Any], named: Mapping[str, Any]) -> 
     return Object([Alternative(TRUE, cls, {name: fields[name] for name in field_names(cls)})])
 
 
-def narrow(ctx: RuleTranslator, value: Any) -> Any:
+def narrow(ctx: Evaluator, value: Any) -> Any:
     """Drop the classes that a value of a union cannot have on the current path, as after ``isinstance``."""
     cases = alternatives(value) if is_object(value) else ()
     if sum(case.cls is not NoneType for case in cases) < 2:
@@ -66,7 +64,7 @@ def narrow(ctx: RuleTranslator, value: Any) -> Any:
     return Object(possible) if 0 < len(possible) < len(cases) else value
 
 
-def attribute(ctx: RuleTranslator, value: Any, name: str) -> Any:
+def attribute(ctx: Evaluator, value: Any, name: str) -> Any:
     """Read a field, or bind a method. Classes without the attribute are skipped, since they raise a model error."""
     cases = [case for case in alternatives(narrow(ctx, value)) if name in case.fields or hasattr(case.cls, name)]
     if cases and all(name in case.fields for case in cases):
@@ -88,7 +86,7 @@ def with_fields(value: Any, fields: Mapping[str, Any]) -> Object:
     return Object([replace(case, fields={**case.fields, **fields}) for case in cases])
 
 
-def replace_builtin(ctx: RuleTranslator, record: core.Expression, changes: core.CollectionLiteral) -> Object:
+def replace_builtin(ctx: Evaluator, record: core.Expression, changes: core.CollectionLiteral) -> Object:
     value, *pairs = ctx.operands([record, *changes.items])
     return with_fields(value, dict(pairs))
 
@@ -106,7 +104,7 @@ def _classes(value: Any) -> list[tuple[Term, type]]:
     return [(condition, type(member)) for condition, member in cases_of(value)]
 
 
-def is_instance(ctx: RuleTranslator, subject: core.Expression, classes: core.Expression) -> Term:
+def is_instance(ctx: Evaluator, subject: core.Expression, classes: core.Expression) -> Term:
     value, given = ctx.operands([subject, classes])
     listed = given if is_sequence(given) else [given]
     wanted: list[Any] = []
@@ -118,14 +116,14 @@ def is_instance(ctx: RuleTranslator, subject: core.Expression, classes: core.Exp
     return z3.simplify(z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple(wanted))]))
 
 
-def matches_sequence(ctx: RuleTranslator, subject: core.Expression) -> Any:
+def matches_sequence(ctx: Evaluator, subject: core.Expression) -> Any:
     value = ctx.value(subject)
     if is_sequence(value):
         return True
     return z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
 
 
-def match_argument(ctx: RuleTranslator, *operands: core.Expression) -> Any:
+def match_argument(ctx: Evaluator, *operands: core.Expression) -> Any:
     """Return the field for a positional subpattern of a class pattern."""
     value, cls, position = ctx.operands(operands)
     names = getattr(cls, "__match_args__", ())

@@ -13,12 +13,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.engines.every_n.translation import symbolic_values
 from conclave.engines.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import SumWitness
 from conclave.engines.every_n.translation.generators import (
     Case,
@@ -45,20 +46,17 @@ from conclave.engines.every_n.translation.symbolic_values import (
 )
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
-
 _ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...}"
 
 
-def reduction(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def reduction(ctx: Evaluator, node: core.Reduce) -> Any:
     return REDUCTIONS[node.kind](ctx, node)
 
 
 # any and all.
 
 
-def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
+def _quantified(ctx: Evaluator, node: core.Reduce) -> Term:
     generator = as_generator(node.over)
     is_all = node.kind == "all"
 
@@ -90,7 +88,7 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
 # sum and len.
 
 
-def _sum(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def _sum(ctx: Evaluator, node: core.Reduce) -> Any:
     totals = [_total(ctx, case) for case in cases_of_reduction(ctx, node)]
     if node.default is not None:
         totals.append(number(eager_argument(ctx, node.default)))
@@ -172,7 +170,7 @@ def _with_witness(ctx: TranslatorState, total: Term, case: Case, guard: Term, su
 # Comprehensions.
 
 
-def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def _comprehension(ctx: Evaluator, node: core.Reduce) -> Any:
     cases = cases_of_reduction(ctx, node)
     is_set = node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
@@ -205,7 +203,7 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     return selected if is_filter else Image([(selected, result)], is_set=False)
 
 
-def _set_kind(ctx: RuleTranslator, case: Case) -> AnyKind:
+def _set_kind(ctx: Evaluator, case: Case) -> AnyKind:
     """Return the type of the elements that a filter selects. Those of a ``range`` are nodes if they all can be."""
     (source,) = case.sources
     kind = source.items.kind
@@ -216,7 +214,7 @@ def _set_kind(ctx: RuleTranslator, case: Case) -> AnyKind:
     return vocabulary.node_kind if ctx.is_valid(are_nodes, on_path=True) else kind
 
 
-def _image_set(ctx: RuleTranslator, cases: Sequence[Case]) -> Any:
+def _image_set(ctx: Evaluator, cases: Sequence[Case]) -> Any:
     """Return the set of the values of ``cases``: a collection if one type has all of them, and else an ``Image``."""
     if all(is_term(case.value) or type(case.value) is int for case in cases):
         for kind in _element_kinds(ctx, [term(case.value) for case in cases]):
@@ -227,7 +225,7 @@ def _image_set(ctx: RuleTranslator, cases: Sequence[Case]) -> Any:
     return Image([case.as_piece() for case in cases], is_set=True)
 
 
-def _element_kinds(ctx: RuleTranslator, values: Sequence[Term]) -> list[ScalarKind]:
+def _element_kinds(ctx: Evaluator, values: Sequence[Term]) -> list[ScalarKind]:
     """Return the types that may contain ``values``: those of the variables that they read, and node numbers."""
     leaves = (ctx.vocabulary.leaves.get(value.decl().name()) for value in values if z3.is_app(value))
     end = max((value.as_long() + 1 for value in values if z3.is_int_value(value)), default=0)
@@ -236,11 +234,11 @@ def _element_kinds(ctx: RuleTranslator, values: Sequence[Term]) -> list[ScalarKi
     return [kind for kind in kinds if kind.element is None and all(value.sort() == kind.sort for value in values)]
 
 
-def _refused(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def _refused(ctx: Evaluator, node: core.Reduce) -> Any:
     raise Untranslatable("which makes a dict", "compute each entry where it is used, in a method")
 
 
-def _sorted(ctx: RuleTranslator, node: core.Reduce) -> Any:
+def _sorted(ctx: Evaluator, node: core.Reduce) -> Any:
     """Translate ``sorted``. For distinct integers in ascending order, it only fixes the order of iteration."""
     if node.key is not None or node.reverse is not None:
         return sorted_list(ctx, node)
@@ -256,7 +254,7 @@ def _sorted(ctx: RuleTranslator, node: core.Reduce) -> Any:
     return sorted_by_value(items)
 
 
-REDUCTIONS: dict[str, Callable[[RuleTranslator, core.Reduce], Any]] = {
+REDUCTIONS: dict[str, Callable[[Evaluator, core.Reduce], Any]] = {
     **dict.fromkeys(("any", "all"), _quantified),
     **dict.fromkeys(("min", "max"), extreme),
     **dict.fromkeys(("set", "frozenset", "list", "tuple"), _comprehension),

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
 from conclave.engines.every_n.translation import variables
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.frames import merge_names, poisoned
 from conclave.engines.every_n.translation.operators import binary, is_sequence, number, term
 from conclave.engines.every_n.translation.records import as_tuple
@@ -15,15 +16,12 @@ from conclave.engines.every_n.translation.signature import FALSE, as_bool
 from conclave.engines.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
 
-
-def assign(ctx: RuleTranslator, node: core.Assign) -> None:
+def assign(ctx: Evaluator, node: core.Assign) -> None:
     store(ctx, node.target, ctx.value(node.value))
 
 
-def store(ctx: RuleTranslator, target: core.Target, value: Any) -> None:
+def store(ctx: Evaluator, target: core.Target, value: Any) -> None:
     """Assign ``value`` to a local name, a place in the state, or a tuple of targets."""
     match target:
         case core.Local():
@@ -38,7 +36,7 @@ def store(ctx: RuleTranslator, target: core.Target, value: Any) -> None:
             variables.put(ctx, variables.writable(ctx.evaluate(target)), value)
 
 
-def update(ctx: RuleTranslator, node: core.Update) -> None:
+def update(ctx: Evaluator, node: core.Update) -> None:
     """Translate an augmented assignment, such as ``target += value``."""
     if isinstance(node.target, core.Unpack):
         raise Untranslatable
@@ -58,7 +56,7 @@ def update(ctx: RuleTranslator, node: core.Update) -> None:
         store(ctx, node.target, binary(ctx, node.operator, before, operand))
 
 
-def delete(ctx: RuleTranslator, node: core.Delete) -> None:
+def delete(ctx: Evaluator, node: core.Delete) -> None:
     queue = ctx.evaluate(node.target.base)
     if not isinstance(node.target, core.Index) or not isinstance(queue, Place) or not queue.is_queue:
         raise Untranslatable(subject=f"del {node.target.text}")
@@ -67,7 +65,7 @@ def delete(ctx: RuleTranslator, node: core.Delete) -> None:
     variables.delete_from_queue(ctx, variables.writable(queue), index)
 
 
-def if_statement(ctx: RuleTranslator, node: core.If) -> None:
+def if_statement(ctx: Evaluator, node: core.If) -> None:
     """Execute both branches under their path conditions, and merge the local names."""
     condition = ctx.condition(node.condition)
     frame = ctx.frame
@@ -100,13 +98,13 @@ def if_statement(ctx: RuleTranslator, node: core.If) -> None:
         frame.names = merge_names(ctx, condition, then_names, else_names, node)
 
 
-def return_statement(ctx: RuleTranslator, node: core.Return) -> None:
+def return_statement(ctx: Evaluator, node: core.Return) -> None:
     value = ctx.value(node.value)
     ctx.frame.returns.append((ctx.path, value))
     ctx.path = FALSE
 
 
-def break_or_continue(ctx: RuleTranslator, node: core.Break | core.Continue) -> None:
+def break_or_continue(ctx: Evaluator, node: core.Break | core.Continue) -> None:
     """Hand the current path and local names to the enclosing loop."""
     body = ctx.frame.iterations[-1]
     exits = body.breaks if isinstance(node, core.Break) else body.continues
@@ -114,7 +112,7 @@ def break_or_continue(ctx: RuleTranslator, node: core.Break | core.Continue) -> 
     ctx.path = FALSE
 
 
-def assert_statement(ctx: RuleTranslator, node: core.Assert) -> None:
+def assert_statement(ctx: Evaluator, node: core.Assert) -> None:
     """Treat an assertion as a guard, since proofs are about runs without model errors."""
     if ctx.is_read_only:  # Python may not reach it
         ctx.frame.names |= poisoned(core.assigned(node), "which an assertion assigns", node)
@@ -124,7 +122,7 @@ def assert_statement(ctx: RuleTranslator, node: core.Assert) -> None:
     ctx.require(condition)
 
 
-def fail(ctx: RuleTranslator, node: core.Fail) -> None:
+def fail(ctx: Evaluator, node: core.Fail) -> None:
     """Cut off a path that raises a model error."""
     if not ctx.is_read_only:
         ctx.require(FALSE)

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.symbolic_values import Untranslatable
 from conclave.semantics.frontend import core
 
-if TYPE_CHECKING:
-    from conclave.engines.every_n.translation.translator import RuleTranslator
 
-
-def walk_round_ring(ctx: RuleTranslator, loop: core.While) -> None:
+def walk_round_ring(ctx: Evaluator, loop: core.While) -> None:
     """Translate ``while condition: j = (j + 1) % self.n``. A walk that does not end within a lap is a model error."""
     match loop.body, loop.otherwise:
         case [
