@@ -11,17 +11,28 @@ from typing import Any
 import pytest
 
 from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
+from conclave.command.common import EXIT_FAILED
+from conclave.command.main import main
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.semantics.results.verdict import Outcome
-from tests.models.verdicts import length_of_refutation, run_of
+from tests.models.verdicts import run_of
 from tests.random_cases import large
 
-PAGE = Path(__file__).parents[2] / "docs" / "mistakes.md"
-ON_PAGE = set(re.findall(r"^\$ conclave run (\S+)$", PAGE.read_text(), re.M))
+PAGE = (Path(__file__).parents[2] / "docs" / "mistakes.md").read_text()
+IN_DIAGRAMS = re.findall(r"^\$ conclave run ([\w-]+)$", PAGE, re.M)
 """Mistakes whose counterexamples tests/test_docs.py compares with the page."""
+IN_TABLES = re.findall(r"^\| `conclave run (.+?)` \|", PAGE, re.M)
+"""The arguments of each command in a table: a mistake, or a right model with parameters."""
 
-LARGEST = {"raft-members-two-at-once", "raft-members-joint-too-short"}
+LARGEST = {
+    "paxos-vote-is-no-promise",
+    "raft-members-changed-at-once",
+    "raft-members-joint-too-short",
+    "raft-members-removed-disturbs",
+    "raft-members-two-at-once",
+    "zookeeper-rounds-compared",
+}
 
 
 def right(mistake: Any) -> type[Model]:
@@ -29,12 +40,27 @@ def right(mistake: Any) -> type[Model]:
     return next(base for base in mistake.__mro__ if base in shipped_models().values())
 
 
+def test_the_manual_has_each_mistake_once() -> None:
+    named = [arguments for arguments in (*IN_DIAGRAMS, *IN_TABLES) if "=" not in arguments]
+    assert sorted(named) == sorted(shipped_mistakes())
+    assert f"ships {len(named)} faulty variants" in PAGE
+
+
 @pytest.mark.parametrize(
-    "name", [large(name) if name in ON_PAGE or name in LARGEST else name for name in shipped_mistakes()]
+    "name", [large(name) if name in IN_DIAGRAMS or name in LARGEST else name for name in shipped_mistakes()]
 )
-def test_a_mistake_shows(name: str) -> None:
+def test_a_mistake_shows(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     mistake: Any = find_model(name)
-    assert length_of_refutation(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows) > 0
+    assert main(["run", name]) == EXIT_FAILED
+    assert re.search(rf"✗ {mistake.shows} +violated in [1-9]", capsys.readouterr().out)
+
+
+@pytest.mark.parametrize("arguments", [arguments for arguments in IN_TABLES if "=" in arguments])
+def test_a_right_model_has_two_leaders_where_the_manual_says(
+    arguments: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert main(["run", *arguments.split()]) == EXIT_FAILED
+    assert re.search("✗ (uniqueness|one primary) +violated", capsys.readouterr().out)
 
 
 def right_models() -> Iterator[Any]:

@@ -3,6 +3,8 @@
 Voters do not log their votes. The winner logs its tally, and the parser picks members that can have voted. Followers do
 not log changes of term or leader, so these steps are inferred before the next line that names either. A pre-vote is not
 binding, so the election begins when the pre-vote is won.
+
+The line about a rejected vote has no term, so a wrong leader in it may pass for an earlier or a later leader.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 Each queue is a separate Raft group of the library ``ra``. The metadata store is skipped, since each node starts with
 one of its own. Voters log their votes. Candidacies are not logged, and are inferred from votes and victories.
+
+A group is named after its queue: ``orders``, or ``tenant/orders`` in the virtual host ``tenant``. A node can log the
+previous leader together with the new term; ``rabbitmq_acts.py`` decides whether a later line corrects that.
 """
 
 from __future__ import annotations

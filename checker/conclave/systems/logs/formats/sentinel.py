@@ -3,7 +3,7 @@
 Sentinels are identified by their IDs. Vote requests and repeated votes are not logged.
 
 A sentinel may monitor several primaries, which share its epochs. Lines about votes name no primary; they concern the
-one whose failover the candidate has started.
+one whose failover the candidate has started. Votes for a sentinel that fails over two at once are not checked.
 """
 
 from __future__ import annotations

@@ -1,7 +1,9 @@
 """Extracts acts from the logs of ZooKeeper.
 
 Rounds restart with a server, and two servers may be LEADING in one round. The term is therefore the epoch, which a
-leader starts once a quorum follows it.
+leader starts once a quorum follows it. The table of leaders has rounds, and so may show one twice.
+
+Quorums count as majorities unless a line shows weights, which a server logs only when it starts.
 """
 
 from collections.abc import Iterator, Sequence
