@@ -84,7 +84,7 @@ def page() -> str:
         *(f"| `conclave {action.dest}` | {action.help} |" for action in commands._choices_actions),
         "",
         "`conclave run` shows [the false part](output.md#the-false-part-of-a-property) of a violated invariant. Its "
-        "options `--show` and `--hide` [choose the variables](output.md#choosing-variables) of a counterexample.",
+        "options `--show` and `--hide` [choose the variables](output.md) of a counterexample.",
     ]
     for topic, names in TOPICS.items():
         lines.append(f"\n## {topic}\n\n| name | |\n| --- | --- |")
