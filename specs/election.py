@@ -234,8 +234,8 @@ def no_dead_end(m: Election) -> Formula:
     """From every reachable state in which a leader can be elected, a state is reachable in which all live nodes follow
     one live leader.
 
-    Further crashes do not count as a way to get there. If ``termination`` fails and this property holds, an election
-    may go on forever, but agreement always stays reachable.
+    The way there may include faults, if any are left; ``recovery`` does not rely on them. If ``termination`` fails and
+    this property holds, an election may go on forever, but agreement always stays reachable.
     """
     goal = settled if excuses_cut_off_nodes(m) else agreed
     return AG(implies(CAN_ELECT, EF(atom(goal))))

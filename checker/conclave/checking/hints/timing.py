@@ -104,6 +104,6 @@ def remedy_for_loop(trace: Trace) -> str:
     if not names or bound_timers(trace.model):
         return ""
     return (
-        f"in the loop, {join_with_and(names)} can repeat at any moment, as in a split vote. For a timeout, write "
+        f"in the loop, {join_with_and(names)} can repeat at any moment. If that stands for a timeout, write "
         "@timeout in place of @rule, with random=True if its duration is random (see conclave help timeouts)"
     )
