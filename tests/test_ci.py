@@ -15,7 +15,7 @@ from tests.test_architecture import CONTENT, PACKAGES
 
 TOP = Path(__file__).parent.parent
 PAGE = (TOP / "docs" / "suites.md").read_text()
-COMMANDS = re.findall(r"^ *(?:run: |entry: |exec )(conclave .*)$", PAGE, re.M)
+COMMANDS = re.findall(r"^ *run: (conclave .*)$", PAGE, re.M)
 
 
 @pytest.fixture
@@ -46,8 +46,7 @@ def shell(folder: Path, command: str) -> subprocess.CompletedProcess[str]:
 
 @pytest.mark.middle
 def test_the_commands_notice_a_change_that_breaks_something(repository: Path) -> None:
-    check, diff, *hooks = COMMANDS
-    assert hooks == ["conclave check"] * 2
+    check, diff = COMMANDS
     assert shell(repository, check).returncode == 0
     assert "as expected" in (repository / "summary.md").read_text()
     model = repository / "my_election.py"

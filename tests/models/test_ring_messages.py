@@ -52,4 +52,4 @@ def test_from_how_many_nodes_on_the_others_take_fewer() -> None:
     first = [max(n for n in range(3, 200) if other(n) >= count.chang_roberts(n)) + 1 for other in COLUMNS[1:]]
     assert first == [18, 20, 56]
     text = " ".join(PAGE.read_text().split())
-    assert "from 18 nodes on" in text and "from 20," in text and "from 56." in text
+    assert "Franklin's worst case is smaller only from 20 nodes on" in text

@@ -29,15 +29,16 @@ FAULTS = {
 
 
 def claimed_proofs():
-    section = MANUAL.read_text().partition("### Shipped models")[2].partition("\n## ")[0]
+    section = MANUAL.read_text().partition("## Shipped proofs")[2].partition("\n## ")[0]
     parameters = {}
-    for model, properties, faults in re.findall(r"^\| `(.+?)` \| (.+?) \| (.+?) \|$", section, re.M):
+    for models, properties, faults in re.findall(r"^\| (`.+?`) \| (.+?) \| (.+?) \|$", section, re.M):
         phrases = FAULTS | {"the same": parameters}
         parameters = {}
         for phrase in re.split("[,;] ", faults):
             parameters |= phrases.get(phrase, {re.sub("[ -]", "_", phrase): "unlimited"})
-        for name in properties.removesuffix(", of two servers").split(", "):
-            yield model, name, parameters
+        for model in re.findall("`(.+?)`", models):
+            for name in properties.removesuffix(", of two servers").split(", "):
+                yield model, name, parameters
 
 
 def test_the_table_of_proofs_is_what_the_suites_record() -> None:

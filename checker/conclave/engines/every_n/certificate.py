@@ -3,6 +3,9 @@
 Only the lemmas and guessed measures of a certificate are read. The script is regenerated from them and the model, and
 solvers check the regenerated script. A certificate with the current ``TRANSLATION`` must match it, up to the order of
 operands. The formula that is proved for a lemma is exactly the one that is assumed elsewhere.
+
+An edited lemma may use the model's functions, Boolean connectives, ``=``, ``distinct``, ``ite``, ``let``, quantifiers,
+integer arithmetic, and ``select``, ``store`` and ``const`` on sets.
 """
 
 from __future__ import annotations
