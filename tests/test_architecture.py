@@ -25,7 +25,7 @@ WINGS = {
     "checking": "",
     "systems": "actors programs logs conformance",
     "regression": "suites faults comparing",
-    "command": "reports",
+    "command": "reports manual",
 }
 """From the lowest up, each with those of its packages that have an order, too."""
 

@@ -48,7 +48,7 @@ WITHOUT_WORDS = {
 def summary(name: str, value: Any) -> str:
     """What a name stands for, in a sentence."""
     words = WITHOUT_WORDS.get(name) or (inspect.getdoc(value) or "").partition("\n\n")[0]
-    return re.sub(":+$", ".", " ".join(words.split())).replace("``", "`").replace("|", "\\|")
+    return re.sub(":+$", ".", " ".join(words.split())).replace("``", "`")
 
 
 def signature(name: str, value: Any) -> str:
@@ -76,20 +76,16 @@ def page() -> str:
     lines = [
         "# All commands and names",
         "",
-        "`conclave COMMAND --help` lists the options of a command. All names come from `conclave`; the "
-        "[language](language.md) explains them with examples, and [its reference](language-reference.md) has the "
-        "corner cases.",
+        "`conclave COMMAND --help` lists the options of a command. You import the names below from `conclave`. "
+        "The guide to [the language](language.md) introduces most of them, and `conclave help NAME` finds the place.",
         "",
-        "## Commands\n\n| command | |\n| --- | --- |",
-        *(f"| `conclave {action.dest}` | {action.help} |" for action in commands._choices_actions),
-        "",
-        "`conclave run` shows [the false part](output.md#the-false-part-of-a-property) of a violated invariant. Its "
-        "options `--show` and `--hide` [choose the variables](output.md) of a counterexample.",
+        "## Commands\n",
+        *(f"- `conclave {action.dest}`: {action.help}" for action in commands._choices_actions),
     ]
     for topic, names in TOPICS.items():
-        lines.append(f"\n## {topic}\n\n| name | |\n| --- | --- |")
+        lines.append(f"\n## {topic}\n")
         values = {name: getattr(conclave, name) for name in names.split()}
-        lines += [f"| `{signature(name, value)}` | {summary(name, value)} |" for name, value in values.items()]
+        lines += [f"- `{signature(name, value)}`: {summary(name, value)}" for name, value in values.items()]
     return "\n".join([*lines, ""])
 
 
@@ -118,7 +114,7 @@ def test_the_keys_of_json_are_documented() -> None:
 
 def test_the_reference_is_complete() -> None:
     assert PAGE.read_text() == page(), "write it anew: python -m tests.test_reference"
-    assert "|  |" not in page(), "a name without a word about it"
+    assert ": \n" not in page(), "a name without a word about it"
 
 
 if __name__ == "__main__":

@@ -1,85 +1,274 @@
-"""The documentation in the terminal."""
+"""The documentation in the terminal.
+
+The words that must have a definition come from the product. What they must open is written here by hand.
+"""
 
 from __future__ import annotations
 
+import ast
 import re
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
 import conclave
+from conclave import Election
 from conclave.checking.engine import engines
 from conclave.command.common import EXIT_OK, EXIT_USAGE
-from conclave.command.help import find_topic, pages
 from conclave.command.main import main
+from conclave.command.manual.definitions import Rank, definitions, definitions_in
+from conclave.command.manual.pages import INDEX, pages, sections, sections_of
+from conclave.command.manual.places import PLACES, linked, places
+from conclave.command.manual.topics import find_topic
+from conclave.semantics.results.election_properties import election_property_names
+from conclave.semantics.results.verdict import Outcome
+
+Ask = Callable[[str], str]
+
+NAMES = [*conclave.__all__, *Election.declared_parameters]
+TERMS = [*election_property_names(Election), *(outcome.value for outcome in Outcome)]
 
 
-def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help"]) == EXIT_OK
-    out = capsys.readouterr().out
-    assert {"algorithms", "language", "verdicts", "glossary"} <= {line.partition(" ")[0] for line in out.splitlines()}
+@pytest.fixture
+def ask(capsys: pytest.CaptureFixture[str]) -> Ask:
+    def output(topic: str) -> str:
+        assert main(["help", *topic.split()]) == EXIT_OK
+        return capsys.readouterr().out
+
+    return output
+
+
+def in_bold(word: str) -> list[str]:
+    """Return the lines of the guides that have the word in bold. This does not use the product's parser."""
+    pattern = rf"\*\*`@?{word}[`(=][^*]*\*\*" if word in NAMES else rf"(?i)\*\*{word}\*\*"
+    guides = [page for name, page in pages().items() if name not in ("reference", "glossary")]
+    return [line for page in guides for line in page.text.splitlines() if re.search(pattern, line)]
+
+
+def test_each_word_of_the_product_has_one_definition() -> None:
+    counts = {word: len(in_bold(word)) for word in [*NAMES, *TERMS]}
+    assert {word: count for word, count in counts.items() if count > 1} == {}
+    undefined = {word for word, count in counts.items() if count == 0}
+    assert undefined - set(conclave.__all__) == set(), "only an exported name may be left to reference.md"
+
+
+def test_no_other_word_has_two_definitions() -> None:
+    bold = [(one.word, one.is_name) for one in definitions() if one.rank is Rank.BOLD]
+    assert sorted({word for word in bold if bold.count(word) > 1}) == []
+
+
+def test_each_word_of_the_product_opens_its_definition(ask: Ask) -> None:
+    for word in [*NAMES, *TERMS]:
+        if word in pages():  # the page begins with the definition
+            assert ask(word).splitlines()[2] == in_bold(word)[0]
+            continue
+
+        definition, found, rest = ask(word).partition("\n\nFrom ")
+        source = re.match(r'([\w-]+)\.md, "(.*)"\. Read on: `conclave help (.*)`', rest)
+        assert found and source, word
+        page, heading, topic = source.groups()
+
+        if lines := in_bold(word):
+            assert max(lines[0].removeprefix("- ").split("|"), key=len).strip() in definition, word
+            assert lines[0] in places(topic)[0].text, word
+        else:
+            assert page == "reference" and re.match(rf"`@?{word}[`(].*: .* .* .*\.$", definition), word
+        assert places(topic)[0].page == page and f"# {heading}\n" in places(topic)[0].text, word
+
+
+def test_other_spellings_find_the_same_definition() -> None:
+    for word in [*NAMES, *TERMS]:
+        definition = find_topic(word).definitions[0]
+        spellings = {word.lower(), word.upper(), word.replace(" ", "_"), word.replace("_", "-")}
+        if word in conclave.__all__:
+            spellings |= {f"@{word}", f"{word}()"}
+        for spelling in spellings:
+            answer = find_topic(spelling)
+            assert definition.text in [one.text for one in answer.definitions] or word in answer.similar, spelling
 
 
 @pytest.mark.parametrize(
-    ("topic", "heading"),
+    ("word", "source"),
     [
-        ("verdicts", "# How to read a verdict"),
-        ("time", "## Time"),
-        ("diagrams", "# Proofs with decision diagrams"),
-        ("play", "## Elections to play with"),
-        ("ci", "## Continuous integration"),
-        ("messages", "## How many messages"),
-        ("partial order", "# Partial-order reduction"),
-        ("majority", "### Majorities"),
-        ("exit status", "## Exit status"),
-        ("Permutations", "## Initial values"),  # in no heading
-        ("run", "usage: conclave run"),
-        ("code", "# Check a program"),  # the names of released pages and sections
-        ("code", "# Actors"),
-        ("real-systems", "## Unbounded counters"),
-        ("reductions", "# Partial-order reduction"),
-        ("time and threads", "## Time and threads"),
-        ("redis", "## Redis"),
-        ("what is not accepted", "## What is not accepted"),
+        ("when", 'language.md, "Rules and guards"'),
+        ("@rule", 'language.md, "Rules and guards"'),
+        ("set", 'language.md, "Types and variables"'),
+        ("Counter", 'bounds.md, "Unbounded counters"'),
+        ("timer", 'time-and-services.md, "Time"'),
+        ("Fifo", 'language.md, "Types and variables"'),
+        ("FIFO", 'language.md, "Messages"'),
+        ("network", 'language.md, "Messages"'),
+        ("fault", 'language.md, "Rules and guards"'),
+        ("AG", 'reference.md, "Branching-time formulas (CTL)"'),
+        ("termination", 'verdicts.md, "The properties of an election"'),
+        ("uniqueness", 'verdicts.md, "The properties of an election"'),
+        ("no_dead_end", 'verdicts.md, "The properties of an election"'),
+        ("unknown", 'verdicts.md, "No answer"'),
+        ("crashes", 'faults.md, "The parameters of faults"'),
+        ("horizon", 'bounds.md, "Bounds"'),
     ],
 )
-def test_a_topic(topic: str, heading: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help", *topic.split()]) == EXIT_OK
-    assert heading in capsys.readouterr().out
+def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
+    assert re.findall(r"^From (.*)\. Read on", ask(word), re.M)[0] == source
 
 
-def test_a_section_ends_where_the_next_begins() -> None:
-    (section,) = find_topic("exit status")
-    assert section.text.startswith("## Exit status") and section.text.count("\n## ") == 0
-    assert len(pages()) > 15
+@pytest.mark.parametrize(
+    ("word", "meaning"),
+    [
+        ("lasso", "loop"),
+        ("lassos", "loop"),
+        ("vacuously", "could"),
+        ("tie", "together"),
+        ("ties", "together"),
+        ("early timeout", "expire"),
+        ("quiescent", "only faults"),
+        ("interleavings", "order"),
+        ("exhaustive", "reachable state"),
+        ("quorums", "suffices"),
+        ("all interleavings", "order"),
+        ("holds up to the horizon", "bounds"),
+        ("weakly fair", "stays enabled"),
+    ],
+)
+def test_a_word_of_the_output(word: str, meaning: str) -> None:
+    assert meaning in find_topic(word).definitions[0].text
 
 
-def test_each_page_that_the_source_names_exists() -> None:
-    package = Path(conclave.__file__).parent
-    source = "".join(file.read_text() for file in package.rglob("*.py"))
-    topics = set(re.findall(r"conclave help ([a-z][a-z -]*)[)\"]", source)) - {"lists the pages"}
-    names = set(re.findall(r"\bdocs/([\w-]+)\.md", source))
-    assert topics and names
-    assert all(map(find_topic, topics))
-    assert names <= {page.topic for page in pages()}
+def test_a_word_with_several_meanings(ask: Ask) -> None:
+    assert "**`check`**" in ask("check") and "`conclave check --help`" in ask("check")
+    assert ask("faults").startswith("# ") and "`conclave faults --help`" in ask("faults")
+    assert ask("run").startswith("usage: conclave run") and "From glossary.md" in ask("run")
+    assert "## The network of programs" in ask("network")
+    assert "## The network of programs" not in ask("Network")
+    assert "`conclave help Crashes`" in ask("crashes")
+    assert len(find_topic("fifo").definitions) == 2
 
 
-def test_an_unknown_topic(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help", "glosary"]) == EXIT_USAGE
-    assert "did you mean glossary?" in capsys.readouterr().err
+def test_what_a_definition_shows() -> None:
+    markdown = (
+        "# Title\n\n"
+        "A **`@gate`** opens,\nand `a**b**c` is code.\n\n```python\n# no heading\n\nx = 2 **y** 3\n```\n\n"
+        "The **kinds** are:\n\n- a **short**\n  one\n- another\n\n"
+        "| key | default | what |\n| --- | --- | --- |\n| **`size`**`(n)` | 1 | `a \\| b` |\n"
+    )
+    (section,) = sections_of("page", markdown)
+    assert {one.word: one.text for one in definitions_in(section)} == {
+        "gate": "A **`@gate`** opens,\nand `a**b**c` is code.\n\n```python\n# no heading\n\nx = 2 **y** 3\n```",
+        "kinds": "The **kinds** are:\n\n- a **short**\n  one\n- another",
+        "short": "a **short**\none",
+        "size": "**`size`**`(n)`\n\n- default: 1\n- what: `a | b`",
+    }
+
+
+def test_all_pages_are_listed_in_their_groups(ask: Ask) -> None:
+    groups = {text.split()[0]: re.findall(r"^  (\S+)", text, re.M) for text in ask("").split("\n\n")[:-1]}
+    assert list(groups) == ["Start", "Guides", "Reference", "Background"]
+    assert groups["Start"] == ["tutorial"] and "programs" in groups["Guides"] and "glossary" in groups["Reference"]
+    assert sorted(page for group in groups.values() for page in group) == sorted(set(pages()) - {INDEX})
+
+
+def test_each_section_opens_by_the_topic_that_help_names() -> None:
+    assert [one.topic for one in sections() if find_topic(one.topic).sections != [one]] == []
+    assert find_topic("docs/language.md#fairness").sections == linked("language#fairness") != []
+
+
+def test_a_section_has_its_subsections_and_no_more(ask: Ask) -> None:
+    text = ask("rules and guards")
+    assert text.startswith("## Rules and guards") and "\n### " in text and "\n## " not in text
+
+
+def test_each_fixed_place_exists() -> None:
+    assert [link for links in PLACES.values() for link in links if not linked(link)] == []
+
+
+RELEASED_PAGES = {
+    "bdd": "decision diagrams",
+    "chance": "probabilities",
+    "ci": "continuous integration",
+    "cluster": "machine",
+    "code": "program",
+    "diagrams": "decision diagrams",
+    "files": "files",
+    "imports": "imports",
+    "language-part-2": "time and services",
+    "machine": "programs",
+    "messages": "how many messages",
+    "network": "network of programs",
+    "play": "play",
+    "por": "partial-order reduction",
+    "postgres": "postgresql",
+    "python": "python",
+    "real-systems": "time and services",
+    "reductions": "partial-order reduction",
+    "system-model": "system model",
+    "timeouts": "timeouts",
+}
+"""The pages that earlier versions had, with words of the heading that took their place."""
+
+
+def test_released_pages_stay_topics() -> None:
+    for name, heading in RELEASED_PAGES.items():
+        assert heading in find_topic(name).sections[0].heading.lower(), name
+
+    kept = "actors algorithms compatibility conformance engines faults glossary index language language-reference "
+    kept += "limits logs mistakes output programs proofs quantities reference stores suites tutorial verdicts"
+    for name in kept.split():
+        assert find_topic(name).sections == [pages()[name]]
+
+
+def messages() -> Iterator[str]:
+    """Yield the strings of the source that may point to the manual, with adjacent literals joined."""
+    for file in Path(conclave.__file__).parent.rglob("*.py"):
+        text = file.read_text()
+        if "help" in text or "docs/" in text:
+            nodes = ast.walk(ast.parse(text))
+            yield from (node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str))
+
+
+def test_messages_lead_to_the_right_place() -> None:
+    texts = list(messages())
+    topics = {topic for text in texts for topic in re.findall(r"conclave help ([a-z][a-z -]*)(?:[).]|$)", text)}
+    assert {"guards", "model error", "postgres"} <= topics
+    for topic in topics - {"lists the pages", "termination"}:
+        answer = find_topic(topic)
+        assert answer.sections and not answer.is_mention, topic
+
+    cited = [found for text in texts for found in re.findall(r'(?:"([^"]+)" in )?\bdocs/([\w-]+)\.md', text)]
+    assert cited
+    for heading, page in cited:
+        assert linked(f"{page}#{heading}"), (heading, page)
 
 
 @pytest.mark.parametrize("engine", engines())
-def test_an_engine_has_a_page_and_a_line(
-    engine: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (page,) = find_topic(engine)
-    assert page in pages() and (f"`{engine}`" in page.text or f"--engine {engine}" in page.text)
+def test_an_engine_has_a_section_and_a_line(engine: str, ask: Ask, monkeypatch: pytest.MonkeyPatch) -> None:
+    (section,) = places(engine)
+    assert f"`{engine}`" in section.text or f"--engine {engine}" in section.text
+    assert section.text in ask(engine)
     monkeypatch.setenv("COLUMNS", "80")
-    main(["help", "run"])
-    assert f"  {engine:<9}  {engines()[engine].summary}" in capsys.readouterr().out.splitlines()
+    assert f"  {engine:<9}  {engines()[engine].summary}" in ask("run").splitlines()
 
 
-def test_an_unknown_topic_without_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help", "zzzzzz"]) == EXIT_USAGE
-    assert "no topic zzzzzz; conclave help lists" in capsys.readouterr().err
+@pytest.mark.parametrize(("word", "other"), [("note", "not"), ("time", "timer")])
+def test_a_similar_word_is_not_taken_for_another_form(word: str, other: str) -> None:
+    assert [one.word for one in find_topic(word).definitions if other in one.word.split()] == []
+
+
+def test_a_word_that_is_only_mentioned_is_not_called_defined(ask: Ask) -> None:
+    text = ask("printer")
+    assert text.startswith("The manual has no definition of this.") and "From language.md" in text
+
+
+@pytest.mark.parametrize(
+    ("topic", "message"),
+    [
+        ("glosary", "did you mean glossary?"),
+        ("terminaton", "did you mean termination?"),
+        ("zzzzzz", "no topic zzzzzz; conclave help lists"),
+        ("(", "no topic (; conclave help lists"),
+        ("@", "no topic @; conclave help lists"),
+    ],
+)
+def test_an_unknown_topic(topic: str, message: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["help", topic]) == EXIT_USAGE
+    assert message in capsys.readouterr().err

@@ -1,134 +1,97 @@
 """``conclave help [TOPIC]``: show the documentation that is packaged with Conclave."""
 
 import argparse
-import difflib
-import re
 import sys
-from collections.abc import Iterator
-from dataclasses import dataclass
-from importlib.resources import files
-from itertools import pairwise
 
-from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK, Subcommands
-
-_PAGE_ALIASES = {
-    "ci": ["suites"],
-    "code": ["programs", "actors"],
-    "diagrams": ["bdd"],
-    "messages": ["quantities"],
-    "play": ["output"],
-    "real-systems": ["language-part-2"],
-    "reductions": ["por"],
-}
-"""Topics whose pages have other names. The name of a page that has been released stays a topic."""
-
-
-@dataclass(frozen=True)
-class HelpSection:
-    """A page or a section of a page. ``topic`` is the name under which it is looked up."""
-
-    topic: str
-    title: str
-    text: str
+from conclave.command.manual.pages import Section, page_groups, pages
+from conclave.command.manual.topics import Answer, exact_answer, find_topic
 
 
 def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "help",
         help="show the documentation of a topic",
-        description="Show a page of the documentation, or the section about a topic. Without a topic: list the pages.",
-        epilog="Example: conclave help timers",
+        description="Show the definition of a word, or a page or section of the manual. "
+        "Without a topic: list the pages.",
+        epilog="Example: conclave help termination",
     )
-    command.add_argument("topic", nargs="*", help="a page, a command, an engine, or a word such as fairness")
+    command.add_argument(
+        "topic", nargs="*", help="a word, a name, a command, an engine, a page, or a page and a heading"
+    )
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
-    """Show the topic. A command without a page shows its options, which ``args.build_parser`` knows."""
-    topic = " ".join(args.topic).lower()
+    """Show the topic. ``args.build_parser`` knows the options of the commands."""
+    topic = " ".join(args.topic).strip()
     if not topic:
-        width = max(len(page.topic) for page in pages())
-        print("\n".join(f"{page.topic:<{width}}  {page.title}" for page in pages()))
-        print("\nconclave help TOPIC shows a page, or the section about any word; conclave COMMAND --help the options.")
+        _list_pages()
         return EXIT_OK
 
     _, commands = args.build_parser()
-    if topic in commands and all(page.topic != topic for page in pages()):
-        commands[topic].print_help()
-        return EXIT_OK
-    _print_markdown("\n\n".join(section.text for section in find_topic(topic)))
+    if topic.lower() in commands:
+        _show_command(topic.lower(), commands[topic.lower()])
+    else:
+        _print_markdown(_markdown(find_topic(topic)))
     return EXIT_OK
 
 
-def pages() -> list[HelpSection]:
-    result = []
-    for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name.lower()):
-        if file.name.endswith(".md"):
-            text = file.read_text("utf-8")
-            topic = "index" if file.name == "README.md" else file.name.removesuffix(".md")
-            result.append(HelpSection(topic, text.partition("\n")[0].lstrip("# "), text))
-    return result
+def _list_pages() -> None:
+    width = max(map(len, pages()))
+    for heading, group in page_groups().items():
+        print(heading)
+        for page in group:
+            print(f"  {page.page:<{width}}  {page.heading}")
+        print()
+    print("conclave help WORD shows a page, or the definition of a word. conclave COMMAND --help lists the options.")
 
 
-def sections() -> Iterator[HelpSection]:
-    for page in pages():
-        starts = [heading.start() for heading in re.finditer(r"^##+ ", _without_code(page.text), re.M)]
-        for start, end in pairwise([*starts, len(page.text)]):
-            text = page.text[start:end].strip()
-            yield HelpSection(text.partition("\n")[0].lstrip("# ").lower(), page.topic, text)
+def _show_command(name: str, command: argparse.ArgumentParser) -> None:
+    """Show the options of a command, or only point to them if it shares its name with a page or a function."""
+    answer = exact_answer(name)
+    if answer.sections or any(definition.is_name for definition in answer.definitions):
+        pointer = f"`conclave {name}` is also a command: `conclave {name} --help` describes it."
+        _print_markdown([*_markdown(answer), pointer])
+        return
+
+    command.print_help()
+    if answer.definitions:
+        print("\nThe manual also defines the word:\n")
+        _print_markdown(_markdown(answer))
 
 
-def find_topic(topic: str) -> list[HelpSection]:
-    """Return the page about ``topic``, or what has it in its heading, or the section that mentions it most.
+def _markdown(answer: Answer) -> list[str]:
+    """Return the paragraphs of an answer: the definitions, and the first section. Other sections are only named."""
+    shown = answer.sections[:1]
+    paragraphs = []
+    if answer.is_mention:
+        paragraphs.append("The manual has no definition of this. The following section mentions it most often.")
+    for definition in answer.definitions:
+        if definition.section not in shown:
+            paragraphs += [definition.text, _source(definition.section, definition.section)]
 
-    Raise ``UsageError`` if it occurs nowhere.
-    """
-    name = topic.replace(" ", "-")
-    exact = [page for alias in _PAGE_ALIASES.get(name, [name]) for page in pages() if page.topic == alias]
-    stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
-    pattern = r"\b" + "[- ]".join(map(re.escape, re.split("[- ]", stem)))
+    for section in shown:
+        paragraphs.append(section.text)
+        if not section.is_page:
+            paragraphs.append(_source(section, pages()[section.page]))
 
-    # From the most specific kind of match to the least.
-    matches = exact or _engine_page(topic)
-    if not matches:
-        matches = [section for section in sections() if re.search(pattern, section.topic)]
-    if not matches:
-        matches = [page for page in pages() if re.search(pattern, page.title, re.I)][:1]
-
-    if not matches:
-        hits = {section: len(re.findall(pattern, section.text, re.I)) for section in sections()}
-        matches = [section for section, count in hits.items() if count and count == max(hits.values())][:1]
-
-    if not matches:
-        topics = [*(page.topic for page in pages()), *(section.topic for section in sections())]
-        close = difflib.get_close_matches(topic, topics, 1)
-        hint = f"; did you mean {close[0]}?" if close else ";"
-        raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
-    return matches
+    others = [*answer.sections[1:], *answer.related]
+    paragraphs += [f'See also "{other.heading}": `conclave help {other.topic}`' for other in others]
+    paragraphs += [f"Not to be confused with `{name}`: `conclave help {name}`" for name in answer.similar]
+    return paragraphs
 
 
-def _engine_page(name: str) -> list[HelpSection]:
-    """Return the page whose first command runs the engine ``name``, or else the overview; nothing for other names."""
-    from conclave.checking.engine import engines
-
-    if name not in engines():
-        return []
-    first_commands = {page: re.search("^(?:[$] )?conclave run .*", page.text, re.M) for page in pages()}
-    dedicated = [page for page, command in first_commands.items() if command and f"--engine {name}" in command[0]]
-    return dedicated[:1] or [page for page in first_commands if page.topic == "engines"]
+def _source(section: Section, more: Section) -> str:
+    """Return the line that says where a text stands, and how to open ``more`` around it."""
+    return f'From {section.page}.md, "{section.heading}". Read on: `conclave help {more.topic}`'
 
 
-def _without_code(text: str) -> str:
-    """Blank out code blocks, whose comments look like headings."""
-    return re.sub(r"^```.*?^```", lambda block: re.sub(r"[^\n]", " ", block[0]), text, flags=re.S | re.M)
-
-
-def _print_markdown(text: str) -> None:
+def _print_markdown(paragraphs: list[str]) -> None:
     """Render Markdown on a terminal, and print it verbatim elsewhere."""
-    text = re.sub(r"^<!--.*?-->\n", "", text, flags=re.M)
+    text = "\n\n".join(paragraphs)
     if not sys.stdout.isatty():
-        print(text.strip())
+        print(text)
         return
 
     from rich.console import Console

@@ -44,7 +44,7 @@ T = TypeVar("T")
 
 
 class Order(Enum):
-    """The order in which the messages of one link arrive."""
+    """The order in which the messages of one link arrive: an enum of ``FIFO`` and ``ANY``."""
 
     FIFO = "fifo"
     ANY = "any"

@@ -74,7 +74,9 @@ def _finding(example: InductionStep) -> str:
 
 def _advice(example: InductionStep) -> str:
     if not example.is_confirmed:
-        return "The proof does not know the exact value of something in these lines: see conclave help proofs."
+        return (
+            "The proof does not know the exact value of something in these lines: see conclave help what every-n lacks."
+        )
     if example.feature:
         return "If no run gets there, say why in a @lemma."
     return f"Check n={example.nodes} with --engine explorer. If no run gets there, say why in a @lemma."

@@ -65,7 +65,7 @@ class MethodAtom(Combined):
 
 
 class Formula(Combined):
-    """Base of all formulas, which are immutable and hashable, and print as source code."""
+    """The type of all formulas, such as ``always(p)``. They are immutable and hashable, and print as source code."""
 
     __slots__ = ()
 

@@ -1,0 +1,87 @@
+"""The pages of the manual, and their sections."""
+
+import re
+from dataclasses import dataclass
+from functools import cache
+from importlib.resources import files
+
+INDEX = "index"
+"""The name of ``README.md`` as a topic."""
+
+CODE_BLOCK = re.compile(r"^```.*?^```", re.S | re.M)
+
+
+@dataclass(frozen=True)
+class Section:
+    """A heading with all that stands under it. The section of a page's title is the whole page.
+
+    own_text: the part between the heading and the first subsection.
+    """
+
+    page: str
+    level: int
+    heading: str
+    text: str
+    own_text: str
+
+    @property
+    def is_page(self) -> bool:
+        return self.level == 1
+
+    @property
+    def topic(self) -> str:
+        """What opens exactly this section after ``conclave help``."""
+        if self.is_page:
+            return f"{self.page}.md"
+        return f"{self.page} {anchor(self.heading)}"
+
+
+def anchor(heading: str) -> str:
+    """Return the name by which links refer to a heading."""
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+@cache
+def sections() -> tuple[Section, ...]:
+    """Return the sections of all pages, each page before its parts."""
+    found = []
+    for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name):
+        if file.name.endswith(".md"):
+            page = file.name.removesuffix(".md").replace("README", INDEX)
+            found += sections_of(page, file.read_text("utf-8"))
+    return tuple(found)
+
+
+def pages() -> dict[str, Section]:
+    return {section.page: section for section in sections() if section.is_page}
+
+
+def sections_of(page: str, markdown: str) -> list[Section]:
+    text = re.sub(r"^<!--.*?-->\n", "", markdown, flags=re.M)
+    prose = CODE_BLOCK.sub(lambda block: " " * len(block[0]), text)  # comments in code look like headings
+    headings = list(re.finditer(r"^(#+) (.*)", prose, re.M))
+
+    found = []
+    for k, heading in enumerate(headings):
+        level = len(heading[1])
+        later = headings[k + 1 :]
+        own_end = next((other.start() for other in later), len(text))
+        end = next((other.start() for other in later if len(other[1]) <= level), len(text))
+        whole = text[heading.start() : end].strip()
+        found.append(Section(page, level, heading[2], whole, text[heading.end() : own_end].strip()))
+    return found
+
+
+def page_groups() -> dict[str, list[Section]]:
+    """Return the pages under the headings of the index. A page that it links twice belongs to the later group."""
+    group_of: dict[str, str] = {}
+    for section in sections():
+        if section.page == INDEX and not section.is_page:
+            for page in re.findall(r"\]\(([\w-]+)\.md", section.text):
+                group_of.pop(page, None)
+                group_of[page] = section.heading
+
+    groups: dict[str, list[Section]] = {}
+    for page, group in group_of.items():
+        groups.setdefault(group, []).append(pages()[page])
+    return groups

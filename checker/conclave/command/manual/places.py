@@ -1,0 +1,68 @@
+"""Topics that open a fixed place in the manual, written as the links between its pages are."""
+
+import re
+
+from conclave.command.manual.pages import INDEX, Section, anchor, pages, sections
+
+_FORMER_PAGES = {
+    "bdd": ["engines#proofs-with-decision-diagrams"],
+    "chance": ["quantities"],
+    "ci": ["suites#continuous-integration"],
+    "cluster": ["engines#more-than-one-machine"],
+    "code": ["programs", "actors"],
+    "diagrams": ["engines#proofs-with-decision-diagrams"],
+    "files": ["program-reference#files-and-lock-files"],
+    "imports": ["program-reference#imports-and-compiled-packages"],
+    "language-part-2": ["time-and-services", "bounds"],
+    "machine": ["program-reference"],
+    "messages": ["quantities#how-many-messages", "language#messages"],
+    "network": ["program-reference#the-network-of-programs"],
+    "play": ["output#elections-to-play-with"],
+    "por": ["engines#partial-order-reduction"],
+    "postgres": ["stores#postgresql"],
+    "python": ["suites#conclave-in-python"],
+    "real-systems": ["time-and-services", "bounds"],
+    "reductions": ["engines#partial-order-reduction"],
+    "system-model": ["faults#the-system-model"],
+    "timeouts": ["time-and-services#timeouts"],
+}
+"""The name of a page that has been released stays a topic."""
+
+_ENGINES = {
+    "auto": ["engines#several-at-once"],
+    "bmc": ["engines#bounded-model-checking"],
+    "every-n": ["proofs"],
+    "explorer": ["engines#all-states-one-by-one"],
+    "induction": ["engines#proofs-without-a-list-of-states"],
+    "pdr": ["engines#proofs-without-a-list-of-states"],
+    "simulate": ["engines#random-runs"],
+}
+"""The engines that are not former pages, too."""
+
+_REMEDIES = {
+    "guards": ["language#rules-and-guards"],
+    "model-error": ["verdicts#a-model-error"],
+}
+"""Topics to which messages send the user for more than a definition."""
+
+PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
+
+
+def places(topic: str) -> list[Section]:
+    """Return what ``topic`` names as a page, as one of the ``PLACES``, or as a page followed by a heading."""
+    name = re.sub(r"^docs/|\.md\b", "", topic.lower()).replace("readme", INDEX)
+    joined = re.sub("[ _]", "-", name)
+    if joined in pages():
+        return [pages()[joined]]
+
+    links = PLACES.get(joined, [name.replace(" ", "#", 1)])
+    return [section for link in links for section in linked(link)]
+
+
+def linked(link: str) -> list[Section]:
+    """Return the section that ``page#heading`` or ``page`` names, if there is one."""
+    page, _, heading = link.partition("#")
+    parts = [section for section in sections() if section.page == page]
+    if heading:
+        parts = [section for section in parts if anchor(section.heading) == anchor(heading)]
+    return parts[:1]

@@ -1,0 +1,152 @@
+"""Which definitions and sections of the manual answer a word."""
+
+import difflib
+import re
+from dataclasses import dataclass, field
+
+from conclave.base.errors import UsageError
+from conclave.command.manual.definitions import Definition, Rank, definitions
+from conclave.command.manual.pages import Section, pages, sections
+from conclave.command.manual.places import PLACES, places
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What a word opens.
+
+    sections: the best one first.
+    related: sections that have a defined word as their heading.
+    is_mention: whether the section only uses the word.
+    similar: the names that differ from the word only in their case.
+    """
+
+    definitions: list[Definition] = field(default_factory=list)
+    sections: list[Section] = field(default_factory=list)
+    related: list[Section] = field(default_factory=list)
+    is_mention: bool = False
+    similar: list[str] = field(default_factory=list)
+
+
+def exact_answer(topic: str) -> Answer:
+    """Return the definitions of exactly this word, and the places that have it as their name; perhaps neither."""
+    word = topic.removeprefix("@").removesuffix("()")
+    matching = [one for one in _defined() if _plain(one.word) == _plain(word)]
+    names = [one for one in matching if one.is_name]
+    terms = [one for one in matching if not one.is_name]
+
+    spelled = [name for name in names if name.word == word] or names
+    similar = [name.word for name in names if name not in spelled]
+    is_code = topic != word.lower() and any(name.word == word for name in names)
+    if is_code:
+        return Answer(spelled, similar=similar)
+
+    found = _distinct([*spelled, *terms])
+    opened = places(topic)
+    known = [*opened, *(definition.section for definition in found)]
+    related = [section for section in _heading(topic).sections if section not in known]
+    return Answer(found, opened, related, similar=similar)
+
+
+def find_topic(topic: str) -> Answer:
+    """Return the most specific answer to ``topic``. Raise ``UsageError`` if it occurs nowhere."""
+    searches = (
+        exact_answer,
+        _other_form,
+        _page,
+        _heading,
+        _part_of_term,
+        _part_of_heading,
+        _first_cell,
+        _term_in_phrase,
+        _mention,
+    )
+    for search in searches:
+        answer = search(topic)
+        if answer.definitions or answer.sections:
+            return answer
+
+    known = [*pages(), *PLACES, *(one.word for one in _defined())]
+    known += [section.heading.lower() for section in sections()]
+    close = difflib.get_close_matches(topic, known, 1)
+    hint = f"; did you mean {close[0]}?" if close else ";"
+    raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
+
+
+def _page(topic: str) -> Answer:
+    return Answer(sections=[page for name, page in pages().items() if _stems(name) == _stems(topic)])
+
+
+def _heading(topic: str) -> Answer:
+    return Answer(sections=[section for section in sections() if _stems(section.heading) == _stems(topic)])
+
+
+def _other_form(topic: str) -> Answer:
+    """Find "tie" for "ties", and "vacuous" for "vacuously"."""
+    return Answer(_distinct([one for one in _defined() if _stems(one.word) == _stems(topic)]))
+
+
+def _first_cell(topic: str) -> Answer:
+    """Find the rows of tables that begin with the word, such as those of options and keys."""
+    return Answer([one for one in definitions() if _plain(one.word) == _plain(topic)])
+
+
+def _part_of_term(topic: str) -> Answer:
+    """Find "quiescent state" for "quiescent"."""
+    return Answer(_distinct([term for term in _terms() if _occurrences(topic, term.word)]))
+
+
+def _term_in_phrase(topic: str) -> Answer:
+    """Find "up to the horizon" for "holds up to the horizon": the longest term, if it is most of the phrase."""
+    found = [term for term in _terms() if _occurrences(term.word, topic) and 2 * len(term.word) > len(topic)]
+    return Answer(sorted(found, key=lambda term: len(term.word))[-1:])
+
+
+def _part_of_heading(topic: str) -> Answer:
+    """Return the section with the shortest heading that contains the word."""
+    found = [section for section in sections() if _occurrences(topic, section.heading)]
+    return Answer(sections=sorted(found, key=lambda section: len(section.heading))[:1])
+
+
+def _mention(topic: str) -> Answer:
+    most = max(sections(), key=lambda section: _occurrences(topic, section.own_text))
+    if not _occurrences(topic, most.own_text):
+        return Answer()
+    return Answer(sections=[most], is_mention=True)
+
+
+def _defined() -> list[Definition]:
+    """Return the best definition of each word. A first cell alone is too weak to count as one."""
+    best: dict[tuple[str, bool], Definition] = {}
+    for one in sorted(definitions(), key=lambda one: one.rank):
+        if one.rank < Rank.FIRST_CELL:
+            best.setdefault((one.word, one.is_name), one)
+    return list(best.values())
+
+
+def _terms() -> list[Definition]:
+    return [one for one in _defined() if not one.is_name]
+
+
+def _distinct(found: list[Definition]) -> list[Definition]:
+    """Keep a passage once, although it defines several of the words."""
+    first: dict[str, Definition] = {}
+    for one in found:
+        first.setdefault(one.text, one)
+    return list(first.values())
+
+
+def _plain(text: str) -> str:
+    """Return the words of a text in lower case, without punctuation, markup and underscores; or a mark, such as ✗."""
+    return " ".join(re.findall(r"[^\W_]+", text.lower())) or text
+
+
+def _stems(text: str) -> str:
+    """Return the words without the endings of plurals and adverbs, so that "majorities" matches "majority"."""
+    singular = re.sub(r"(?<=\w\w)ies\b", "y", _plain(text))
+    return re.sub(r"(?<=sh|ch|ss)es\b|(?<=\w\w)(s?ly|(?<!s)s)\b", "", singular)
+
+
+def _occurrences(topic: str, text: str) -> int:
+    if not _stems(topic):
+        return 0
+    return len(re.findall(rf"\b{re.escape(_stems(topic))}\b", _stems(text)))
