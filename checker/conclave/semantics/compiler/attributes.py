@@ -149,7 +149,7 @@ def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node)
         if names:
             remedy = f"it has {', '.join(names[:_MAX_NAMES_SHOWN])}"
         else:
-            remedy = "a model uses the language alone (conclave help language)"
+            remedy = "a model uses the language alone (conclave help what is accepted)"
         raise node.refuse(f"{describe(base)} has no {name}", remedy)
 
     member = inspect.getattr_static(namespace, name, None)

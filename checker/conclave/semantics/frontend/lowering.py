@@ -117,7 +117,7 @@ class _Lowering:
         return core.Refused(at, ModelMistake(problem, remedy, at.position))
 
     def unsupported(self, node: ast.AST) -> core.Refused:
-        return self.refuse(node, *REFUSED.get(type(node), (self.at(node).text, "see conclave help language")))
+        return self.refuse(node, *REFUSED.get(type(node), (self.at(node).text, "see conclave help what is accepted")))
 
     def temporary(self, node: ast.AST) -> Local:
         return Local(self.at(node), f"%t{next(self.numbers)}")
