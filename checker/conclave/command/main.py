@@ -55,6 +55,8 @@ class _Parser(argparse.ArgumentParser):
         import difflib
 
         typo = re.match(r"unrecognized arguments: (-[\w-]+)|.*invalid choice: '(.*?)'", message)
+        if typo and self.prog == "conclave" and (typo[2] or "").endswith((".py", ".toml")):
+            return f"; write conclave {'run' if typo[2].endswith('.py') else 'check'} {typo[2]}"
         if typo:
             valid = [*self._option_string_actions, *(name for a in self._actions for name in a.choices or ())]
             close = difflib.get_close_matches(typo[1] or typo[2], valid, n=1, cutoff=0.8)

@@ -31,6 +31,7 @@ from conclave.language.data.domains import (
 )
 from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.weighted import Weighted
+from conclave.language.diagnostics.remedies import PUBLIC_NAMES
 from conclave.language.election import Election, all_but, with_probability_1
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.crashes import Crashes
@@ -203,3 +204,4 @@ __all__ = [
     "with_probability_1",
     "within",
 ]
+PUBLIC_NAMES.update(__all__)

@@ -1,5 +1,6 @@
 """Parsing and formatting of parameters: ``n=4``, ``crashes=1``, ``identities=1,4,7``, or a table in a suite."""
 
+import re
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import redirect_stdout
@@ -10,6 +11,9 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
 from conclave.language.params import Parameter
+
+_OPTIONS = ("property", "engine", "seconds", "report")
+"""Options of the command line that are easily taken for parameters."""
 
 
 def parse_parameters(model: type[Model], assignments: Sequence[str]) -> dict[str, Any]:
@@ -22,7 +26,12 @@ def parse_parameters(model: type[Model], assignments: Sequence[str]) -> dict[str
         name, equals, text = assignment.partition("=")
         name = name.strip()
         if not equals or not name:
-            raise UsageError(f"{assignment} is not of the form name=value, such as n=4")
+            remedy = f"; write {name}=VALUE, without spaces" if name in model.declared_parameters else ""
+            raise UsageError(f"{assignment} is not of the form name=value, such as n=4{remedy}")
+        if name in _OPTIONS and name not in model.declared_parameters:
+            raise UsageError(f"{model.__name__} has no parameter {name}; the option is written --{name} {text}")
+        if re.fullmatch(r"\d+,(\w+=.*)?", text) and isinstance(_parameter(model, name).default, int):
+            raise UsageError(f"{assignment}: separate parameters by spaces, without commas")
         if name in values:
             raise UsageError(f"parameter {name} is given twice")
         values[name] = _parameter(model, name).parse(text)

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
+from types import FunctionType
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import Disabled
@@ -141,7 +142,7 @@ def rule(
     may_hang: the step belongs to the part of a node that can hang while the rest continues; see ``Clocks``.
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
-        raise mistake_here("@rule takes its parameters by name", "write @rule(i=Node)")
+        raise mistake_here("@rule takes its parameters by name", "write @rule(i=Node), or @rule(i=Election.Node)")
 
     if by is not FIRST_NODE and by is not None and by not in list(parameters):
         choices = " or ".join(f'by="{name}"' for name in parameters)
@@ -193,8 +194,12 @@ def receive(
     prompt: messages are faster than timers. Time does not pass while one is deliverable.
     may_hang: as in ``rule``.
     """
+    if isinstance(network, FunctionType):
+        raise mistake_here("@receive does not say from which network", "write @receive(net), if net is its name")
     if not isinstance(network, Network):
         description = f"a {type(network).__name__}" if isinstance(network, Domain) else repr(network)
+        if type(network) is tuple and len(network) == 1:
+            raise mistake_here("@receive is given a tuple", "delete the comma after the declaration of the network")
         raise mistake_here(f"@receive is given {description}, not a network", "write @receive(net), net = Network(...)")
 
     def decorate(function: F) -> F:

@@ -54,7 +54,7 @@ def test_a_path_with_and_without_a_class() -> None:
         ("from conclave import Model\n\nclass M(Model):\n    x = Vra(3)\n", 4, "'Vra' is not defined"),
         ("from conclave import *\n\nclass M(Election):\n    x = Map(Node, bool)\n", 4, "write Election.Node in an"),
         ("from conclave import *\n\nclass M(Election):\n    x = Set(self.Node)\n", 4, "none outside of methods"),
-        ("from conclave import Modle\n", 1, "cannot import name 'Modle'"),
+        ("from conclave import Modle\n", 1, "conclave has no Modle; did you mean Model"),
         ("from conclave import invariant\n\n@invariant()\ndef x(m): ...\n", 3, "@invariant without parentheses"),
         ("x = 1\n1 / 0\n", 2, "ZeroDivisionError"),
         ("import sys\nsys.exit(0)\n", 2, "under if __name__ =="),

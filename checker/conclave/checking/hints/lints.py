@@ -14,6 +14,7 @@ from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Among, Map
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import MapType
+from conclave.language.diagnostics.remedies import node_type_in
 from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, Rule
@@ -201,11 +202,7 @@ def _with_actor(name: str, model: Model) -> str:
     actor = next(letter for letter in ("i", "node", "actor", "acting_node") if letter not in taken)
 
     author = next((cls for cls in type(model).__mro__ if name in vars(cls)), type(model))
-    node = "Node"
-    if "Node" not in vars(author):
-        base = next((cls for cls in author.__bases__ if hasattr(cls, "Node")), Crashes)
-        node = f"{base.__name__}.Node"
-
+    node = node_type_in(author) if hasattr(author, "Node") else "Crashes.Node"
     parameters = [f"{actor}={node}", *(f"{other}=..." for other in taken)]
     return f"@rule({', '.join(parameters)})"
 

@@ -29,10 +29,13 @@ def recovery_notes(result: Run) -> Iterator[str]:
             reason = "the model has no leader_of(i)"
         yield f"recovery means that a live node leads infinitely often, and not that it is the same one: {reason}"
 
+    if {"uniqueness", "termination"} & result.violated.keys():  # recovery then fails as a consequence
+        return
+
     is_shipped = type(model).__module__.startswith("conclave.")  # the user cannot edit it
     if verdict.outcome is Outcome.VIOLATED and not is_shipped and _RECOVERY not in unclaimed_properties(type(model)):
         note = f"if the algorithm is not meant to recover, {_how_to_disclaim(model)}; that stops checking recovery"
-        if has_rules and not takes_turns(model) and _leads_in_loop(result) and "termination" not in result.violated:
+        if has_rules and not takes_turns(model) and _leads_in_loop(result):
             note += f". {_TAKE_TURNS}"
         yield note
 

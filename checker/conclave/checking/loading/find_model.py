@@ -14,7 +14,6 @@ import pkgutil
 import re
 import sys
 import traceback
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from contextlib import redirect_stdout
 from pathlib import Path
 from types import ModuleType
@@ -32,10 +31,16 @@ from conclave.checking.loading.sibling_modules import (
     sibling_imports,
     unload_siblings,
 )
+from conclave.checking.loading.syntax_errors import syntax_mistake
 from conclave.language.classes.declarations import MODEL_BUILDERS
+from conclave.language.classes.marks import describe_mark
+from conclave.language.diagnostics.mistakes import did_you_mean
+from conclave.language.diagnostics.remedies import PUBLIC_NAMES, encoding_mistake, known_name_remedy
+from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import abstractions_of
+from conclave.semantics.frontend.source import expression_at
 
 _sources: dict[str, dict[Path, bytes | None]] = {}
 """For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
@@ -90,6 +95,9 @@ def find_model(name: str) -> type[Model]:
     """
     if name.endswith(".toml"):
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
+
+    if re.fullmatch(r"\w+=[^/.]*", name):
+        raise UsageError(f"{name} is a parameter, not a model: name the model first, and its parameters after it")
 
     file, _, class_name = name.rpartition(":")
     # Without a class name, the last colon belongs to the path, or there is none.
@@ -167,10 +175,20 @@ def _select_model(path: Path, class_name: str) -> type[Model]:
         return concrete[0]
 
     if not models:
+        _check_bases(_load(local_path(path).resolve()))
         expected = "a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
         raise UsageError(f"{path} defines no model: {expected}")
     names = " or ".join(f"{path}:{model.__name__}" for model in models)
     raise UsageError(f"{path} defines {len(models)} models; say which: {names}")
+
+
+def _check_bases(module: ModuleType) -> None:
+    """Raise ``ModelMistake`` for a class that has rules or properties, but no base class."""
+    for cls in filter(inspect.isclass, vars(module).values()):
+        marked = [member for member in vars(cls).values() if inspect.isfunction(member) and describe_mark(member)]
+        if marked and cls.__bases__ == (object,) and cls.__module__ == module.__name__:
+            remedy = f"write class {cls.__name__}(Election), or class {cls.__name__}(Model) if it is no election"
+            raise ModelMistake(f"{cls.__name__} has no base class, so it is no model", remedy, class_position(cls))
 
 
 def _load(path: Path) -> ModuleType:
@@ -229,13 +247,10 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     if isinstance(problem, RuntimeError) and problem.__cause__:
         cause = problem.__cause__
 
-    if "null bytes" in str(cause) and (_read_or_none(path) or b"").startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
-        return ModelMistake("this text is in UTF-16", "save the file as UTF-8", Position(str(path), 1, 1))
     if isinstance(cause, SyntaxError):
-        position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
-        if re.search("codec can't decode|Non-UTF-8 code", str(cause.msg)):  # the words depend on Python's version
-            return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", position)
-        return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", position)
+        return syntax_mistake(cause, str(path))
+    if "null bytes" in str(cause) and (mistake := encoding_mistake(str(path))):  # a ValueError in Python 3.11
+        return mistake
 
     # The innermost frame in the user's file is the place to show.
     place: Position | None = None
@@ -252,14 +267,35 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     if isinstance(cause, SystemExit):
         remedy = 'put what is to run as a script under if __name__ == "__main__":'
         return ModelMistake("loading the model ends the process", remedy, place)
-    if isinstance(cause, ImportError) and (cause.name or "").partition(".")[0] == "checker":
+    if isinstance(cause, ImportError) and (cause.name or "").partition(".")[0] in ("checker", "Conclave"):
         return ModelMistake(str(cause), "the package is called conclave: from conclave import ...", place)
+    if isinstance(cause, ImportError) and (
+        unknown := re.match(r"cannot import name '(\w+)' from 'conclave'", str(cause))
+    ):
+        hint = did_you_mean(unknown[1], PUBLIC_NAMES)
+        remedy = known_name_remedy(unknown[1])
+        remedy = f"delete it here, and {remedy}" if remedy else "correct the name; conclave help reference lists all"
+        return ModelMistake(f"conclave has no {unknown[1]}{hint}", remedy, place)
     if isinstance(cause, ImportError):
         return ModelMistake(str(cause), "install or correct what is imported", place)
 
-    bare = re.match(r"(\w+)\(\) missing 1 required positional argument: 'function'", str(cause))
-    remedy = f"write @{bare[1]} without parentheses" if bare else ""
+    remedy = _declaration_remedy(str(cause), expression_at(place) if place else "")
     return ModelMistake(f"loading the model raised {type(cause).__name__}: {cause}", remedy, place)
+
+
+def _declaration_remedy(error: str, expression: str) -> str:
+    """Return advice for a declaration that Python rejects, from its error and the expression that raised it."""
+    if bare := re.match(r"(\w+)\(\) missing 1 required positional argument: 'function'", error):
+        return f"write @{bare[1]} without parentheses"
+    if typing := re.search(r"Type (Set) cannot be instantiated|Cannot instantiate typing\.(Optional|Union)", error):
+        return f"import {typing[1] or typing[2]} from conclave, not from typing"
+    if expression.startswith("Literal("):
+        return "write Literal[...], with square brackets"
+    if (indexed := re.match(r"(\w+)\[", expression)) and indexed[1] in PUBLIC_NAMES:
+        return f"write {indexed[1]}(...), with parentheses"
+    if builtin := re.match(r"(set|map|range)\(", expression):
+        return f"in a declaration, write {builtin[1].capitalize()}(...), and import it from conclave"
+    return ""
 
 
 def _undefined_name_remedy(name: str | None) -> str:
@@ -270,4 +306,4 @@ def _undefined_name_remedy(name: str | None) -> str:
         )
     if name == "self":
         return "there is none outside of methods: name what is declared above, or Election.Node"
-    return "import it (from conclave import ...), or define it before it is used"
+    return known_name_remedy(name or "") or "import it (from conclave import ...), or define it before it is used"

@@ -22,6 +22,7 @@ from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_d
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, Type
 from conclave.language.data.weighted import Weighted
 from conclave.language.diagnostics.mistakes import map_all
+from conclave.language.diagnostics.remedies import missing_self, typed_parameters
 from conclave.language.diagnostics.source_positions import is_environment_file, position_of
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
@@ -213,7 +214,8 @@ def _method_rule(
         arguments = arguments[len(message_names) :]
         receivers = _receivers(mark, networks[network], resolve, pos)
     if set(arguments) != set(mark.parameters):
-        raise _signature_mismatch(mark, name, arguments, message=() if network is None else message_names, pos=pos)
+        message = () if network is None else message_names
+        raise _signature_mismatch(cls, mark, name, arguments, message=message, pos=pos)
 
     parameters = []
     for argument in arguments:
@@ -267,7 +269,12 @@ def _plain_arguments(name: str, function: Callable[..., Any], mark: RuleMark, po
     if code.co_argcount == 0 or code.co_kwonlyargcount or is_variadic:
         problem = f"{name} is no method with plain parameters"
         raise ModelMistake(problem, f"write def {name}({', '.join(['self', *mark.parameters])}): ...", pos)
-    return list(code.co_varnames[1 : code.co_argcount])
+
+    names = code.co_varnames[: code.co_argcount]
+    implicit = 0 if mark.network is None else 3  # the target, the source and the message
+    if "self" not in names and len(names) >= implicit and set(names[implicit:]) == set(mark.parameters):
+        raise missing_self(name, names, pos)
+    return list(names[1:])
 
 
 def _message_names(name: str, arguments: list[str], pos: Position) -> tuple[str, str, str]:
@@ -418,10 +425,10 @@ def _type_family(typ: Type) -> object:
 
 
 def _signature_mismatch(
-    mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position
+    cls: type, mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position
 ) -> ModelMistake:
     start = "net" if mark.network is not None else ""
-    declared = ", ".join(part for part in (start, *(f"{p}=..." for p in arguments)) if part)
+    declared = ", ".join(part for part in (start, *typed_parameters(cls, arguments)) if part)
     extra = [p for p in mark.parameters if p not in arguments]
     missing = [a for a in arguments if a not in mark.parameters]
 
@@ -435,6 +442,8 @@ def _signature_mismatch(
     word = "timeout" if mark.is_timeout else mark.kind.value
     decorator = f"@{word}({declared})" if declared else f"@{word}"
     remedy = f"declare each parameter once: {decorator}"
+    if not missing:
+        remedy = f"write def {name}({', '.join([takes, *extra])}), or {remedy}"
     return ModelMistake(f"{name} takes ({takes}), but {' and '.join(problems)}", remedy, pos)
 
 

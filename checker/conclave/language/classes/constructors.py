@@ -7,7 +7,7 @@ from typing import Any
 
 from conclave.language.data import domains
 
-_GENERIC_REMEDY = "declare variables in the body of the class: x = Var(Range(8), initial=3)"
+_GENERIC_REMEDY = "remove the method, and declare variables in the body of the class: x = Var(Range(8), initial=3)"
 
 
 def constructor_remedy(method: Any, cls: type) -> str:

@@ -117,6 +117,14 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         declare_budget(cls)
 
 
+def trailing_comma(member: object) -> ModelMistake | None:
+    """Return the mistake if a member of a class is the declaration of a variable, followed by a comma."""
+    if type(member) is tuple and len(member) == 1 and isinstance(member[0], _VARIABLES) and member[0].name is None:
+        problem = "a comma after this declaration makes it a tuple"
+        return ModelMistake(problem, "delete the comma at its end", member[0].position)
+    return None
+
+
 def _reject_reserved_name(cls: type, base: type, name: str, reserved: frozenset[str]) -> None:
     """Raise ``ModelMistake`` if a member of ``base`` would replace a part of ``Model``."""
     value = vars(base)[name]

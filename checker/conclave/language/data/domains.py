@@ -142,7 +142,13 @@ def as_domain(spec: Any) -> Domain[Any]:
     remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
     if spec is str:
         remedy = 'list the strings: Literal["follower", "leader"]'
-    if isinstance(spec, int):
+    elif isinstance(spec, list | tuple | set) and spec and all(isinstance(item, str) for item in spec):
+        remedy = f"write Literal{sorted(spec) if isinstance(spec, set) else list(spec)}"
+    elif spec is set or getattr(spec, "__origin__", None) is Set:
+        remedy = "write Set(...), with the type of its elements in parentheses"
+    elif isinstance(spec, bool):
+        remedy = f"write bool, and initial={spec} for its first value"
+    elif isinstance(spec, int):
         remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
     shown = spec.__name__ if isinstance(spec, type) else repr(spec)
     raise mistake_here(f"{shown} is not a type of the language", remedy)

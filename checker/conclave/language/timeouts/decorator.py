@@ -41,7 +41,7 @@ def timeout(
     The other arguments are those of ``rule``. The default fairness is strong, so that no timeout starves another.
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
-        remedy = "write @timeout(i=Node); it has no duration, and Timer(...) counts ticks"
+        remedy = "write @timeout(i=Node), or @timeout(i=Election.Node); it has no duration, and Timer(...) counts ticks"
         raise mistake_here("@timeout takes its parameters by name", remedy)
     if not isinstance(random, bool):
         raise mistake_here(f"random={random!r} on a timeout", "write random=True, or give the parameter another name")

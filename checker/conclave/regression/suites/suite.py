@@ -44,6 +44,7 @@ from typing import Any
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
+from conclave.language.election import Election
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.election_properties import normalize_property_name
@@ -258,7 +259,7 @@ def read_suite(path: Path) -> Suite:
     entries = table.get("configuration")
     unknown = set(table) - _TOP_KEYS
     if unknown or not isinstance(entries, list) or not entries:
-        extra = ""
+        extra = "write [[configuration]], with two brackets: " if isinstance(entries, dict) else ""
         if unknown:
             extra = f"{', '.join(sorted(unknown))} means nothing here{suggestion(min(unknown), _TOP_KEYS)}; "
         raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
@@ -283,6 +284,8 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
     if unknown:
         key = min(unknown)
         remedy = f"write options = {{ {key} = ... }}" if key in OPTIONS else f"known are {', '.join(sorted(_KEYS))}"
+        if key in Election.declared_parameters:
+            remedy = f"write parameters = {{ {key} = ... }}"
         raise UsageError(f"{place_of(key)}: unknown key {', '.join(sorted(unknown))}; {remedy}{suggestion(key, _KEYS)}")
     how = parse_engine_keys(entry, place_of)
     counted = sorted(entry.keys() & {*SIZES, "bounds", "chances"})

@@ -16,7 +16,7 @@ def read_toml(path: Path) -> dict[str, Any]:
     except UnicodeDecodeError:
         raise UsageError(f"{path} is not text in UTF-8: save it as such") from None
     except tomllib.TOMLDecodeError as problem:
-        raise UsageError(f"{path}: {problem}") from None
+        raise UsageError(f'{path}: {problem}; TOML has key = value, with quotes around a text: name = "..."') from None
     except RecursionError:
         raise UsageError(f"{path}: arrays or tables are nested hundreds of levels deep; nest them less") from None
 

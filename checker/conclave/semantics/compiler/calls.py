@@ -23,7 +23,7 @@ from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.environment import is_up
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.kinds import describe, enum_of, is_iterator
+from conclave.semantics.compiler.kinds import describe, enum_of, has_type, is_iterator
 from conclave.semantics.compiler.methods import call_method
 from conclave.semantics.compiler.symbolic_values import (
     NONE,
@@ -63,7 +63,11 @@ def apply(evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords:
         return evaluator.call(callee, arguments, keywords, node.position)
     if isinstance(callee, Cases):
         return evaluator.map_cases(callee, lambda case: evaluator.apply(case, arguments, keywords, node), node)
-    raise node.would_raise(f"a call of {describe(callee)}, which is no function", "leave the parentheses out")
+
+    remedy = "leave the parentheses out"
+    if arguments and has_type(callee, types.MapType):
+        remedy = "index it with square brackets: [...], not (...)"
+    raise node.would_raise(f"a call of {describe(callee)}, which is no function", remedy)
 
 
 def _call_method(

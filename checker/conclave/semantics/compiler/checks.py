@@ -12,7 +12,8 @@ from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, RuleAction
 from conclave.language.rules import when, within
-from conclave.semantics.frontend.class_body import defined_twice, never_called
+from conclave.semantics.frontend.class_body import defined_twice, misplaced_methods, misspelt_hooks, never_called
+from conclave.semantics.frontend.constant_tests import constant_tests
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.frontend.names import ForeignCall, functions_used, name_mistakes
 from conclave.semantics.frontend.source import expression_at, source_of
@@ -27,6 +28,9 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     functions = [rule.function for rule in model.rules if rule.action is RuleAction.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
+
+    for warning in (*misspelt_hooks(type(model)).values(), *misplaced_methods(type(model))):
+        warn(model, warning)
 
     duplicates: list[ModelMistake] = []
     for cls in type(model).__mro__:
@@ -82,6 +86,11 @@ def _check_function(
         return [mistake], []
 
     lowered = lower(function)
+    if lowered.refusals and (misspelt := misspelt_hooks(type(model)).get(lowered.name)):  # the model must define it
+        return [ModelMistake(misspelt.problem, misspelt.remedy, misspelt.position)], []
+    for warning in constant_tests(lowered, model) if is_method else ():
+        warn(model, warning)
+
     mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
     mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))
     return mistakes, list(functions_used(lowered, model, is_method))

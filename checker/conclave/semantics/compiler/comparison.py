@@ -426,6 +426,13 @@ def _remedy(*values: Any) -> str:
     for value_type in map(base_type, values):
         if isinstance(value_type, types.EnumType):
             return f"compare with a member: {value_type}.{value_type.members[0].name}"
+
+    others = [value for value in values if not isinstance(base_type(value), types.MapType | types.RecordType)]
+    for value_type in map(base_type, values if others else ()):
+        if isinstance(value_type, types.MapType):
+            return "for one entry, write [i] after the name of the Map"
+        if isinstance(value_type, types.RecordType):
+            return f"compare one of its fields: {' or '.join(f'.{name}' for name in value_type.names)}"
     return "compare values of one type"
 
 

@@ -7,15 +7,17 @@ result into the object that a local variable is bound to. ``rvalue`` reads its c
 from __future__ import annotations
 
 import inspect
+import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Self
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
-from conclave.language.data.domains import Domain
+from conclave.language.data.domains import Domain, Record
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
@@ -327,16 +329,31 @@ class Evaluator(ABC):
             constructor = "" if inner.cls is tuple else f"{inner}"
             return f"make one: {constructor}({', '.join('...' for _ in inner.names)})"
         if isinstance(inner, types.RecordType):
-            names = [name for name in dir(type(self.model)) if self._declares(name, inner)]
             fields = ", ".join(f"{field}=..." for field in inner.names)
-            return f"make one: self.{names[0] if names else '...'}({fields})"
+            if name := self._name_of_record(inner):
+                return f"make one: {name}({fields})"
+            return f"name the type at the top of the file, Message = Record(...), and make one: Message({fields})"
 
         needed = f"a value of {wanted} is needed here"
         if isinstance(inner, types.IntType):
             return f"{needed}; // divides whole numbers, and int(...) makes one of a truth value"
         if isinstance(inner, types.SetType):
-            return f"{needed}; the empty one is set()"
+            return f"{needed}; the empty one is set(), and that of x alone is {{x}}"
+        if isinstance(inner, types.MapType):
+            return f"{needed}; for one entry, write [i] after the name of the Map"
+        if isinstance(inner, LiteralType):
+            return f"{needed}: write one of these, or add yours to the Literal"
         return needed
+
+    def _name_of_record(self, record: types.RecordType) -> str | None:
+        """Return how a method spells a record type that the class or its file declares."""
+        cls = type(self.model)
+        names = [f"self.{name}" for name in dir(cls) if self._declares(name, record)]
+        for name, value in getattr(sys.modules.get(cls.__module__), "__dict__", {}).items():
+            with suppress(ModelMistake):  # it may use the parameters of another model
+                if isinstance(value, Record) and self.model._resolve(value) == record:
+                    names.append(name)
+        return next(iter(names), None)
 
     def _declares(self, name: str, value_type: types.Type) -> bool:
         value = inspect.getattr_static(type(self.model), name, None)
@@ -574,6 +591,7 @@ class Evaluator(ABC):
 
 def constant_changed(name: str, node: Node) -> ModelMistake:
     remedy = f"declare a variable: {name.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
+    remedy += "; for example, Map(Election.Node, bool) is a flag for each node"
     return node.refuse(f"{name} is a constant, which no rule changes", remedy)
 
 

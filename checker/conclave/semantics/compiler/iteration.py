@@ -291,7 +291,10 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
         return LIST.with_entries(objects, not isinstance(value.type, LocalSetType) or _is_singleton(evaluator, value))
 
     refuse = node.refuse if is_string(value) else node.would_raise
-    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP_REMEDY)
+    remedy = (
+        f"write range(...) around the number, or {_LOOP_REMEDY}" if has_type(value, types.IntType) else _LOOP_REMEDY
+    )
+    raise refuse(f"a loop over {describe(value)}, which is no finite collection", remedy)
 
 
 def _is_singleton(evaluator: Evaluator, mask: Value) -> bool:

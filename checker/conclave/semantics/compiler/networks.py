@@ -7,6 +7,7 @@ from functools import partial
 from itertools import permutations
 from typing import Any
 
+from conclave.base.errors import ModelMistake
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.environment import in_range, is_deliverable
@@ -23,19 +24,21 @@ from conclave.semantics.transitions.system import SentMessage
 _ARITIES = {"send": 3, "between": 2, "count": 2, "drop": 2}
 
 
-def check_arity(name: str, values: Sequence[Any], minimum: int, maximum: int, node: Node) -> None:
+def check_arity(name: str, values: Sequence[Any], minimum: int, maximum: int, node: Node, remedy: str = "") -> None:
     if not minimum <= len(values) <= maximum:
         expected = str(minimum) if minimum == maximum else f"{minimum} to {maximum}"
         noun = "argument" if expected == "1" else "arguments"
         problem = f"{name} takes {expected} {noun} here, not {len(values)}"
-        raise node.refuse(problem, "see conclave help language")
+        raise node.refuse(problem, remedy or "see conclave help language")
 
 
 def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node: Node) -> Any:
     name = method.receiver.name
     if method.name not in _ARITIES:
         raise node.refuse(f"a network has no operation {method.name}", f"its operations: {', '.join(_ARITIES)}")
-    check_arity(f"self.{name}.{method.name}", values, _ARITIES[method.name], _ARITIES[method.name], node)
+    arity = _ARITIES[method.name]
+    remedy = _send_remedy(name) if method.name == "send" else f"write self.{name}.{method.name}(source, target)"
+    check_arity(f"self.{name}.{method.name}", values, arity, arity, node, remedy)
 
     if method.name == "send":
         return _send(evaluator, name, values, node)
@@ -58,12 +61,24 @@ def link(evaluator: Evaluator, name: str, source: Any, target: Any, node: Node) 
     return place
 
 
+def _send_remedy(name: str) -> str:
+    return f"write self.{name}.send(source, target, message): first the node that sends, then the one that receives"
+
+
 def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) -> Any:
     terms = evaluator.terms
     context = evaluator.context
     links = evaluator.model.networks[name]
 
-    message = evaluator.convert(values[2], links.carries, node)
+    try:
+        message = evaluator.convert(values[2], links.carries, node)
+    except ModelMistake:
+        # If an end is no node either, the arguments are in another order.
+        try:
+            link(evaluator, name, values[0], values[1], node)
+        except ModelMistake as mistake:
+            raise node.refuse(mistake.problem, _send_remedy(name)) from None
+        raise
     place = link(evaluator, name, values[0], values[1], node)
     source, target = (evaluator.convert(end, links.node, node) for end in values[:2])
     evaluator.check(_has_link(evaluator, links, source, target), links.missing_link_message(name), node)

@@ -114,7 +114,10 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     if is_set(a) and is_set(b):
         return sets.wrap_result(evaluator, left, sets.combine(evaluator, symbol, a, b, node))
     if is_set(a) or is_set(b):
-        raise node.refuse(f"{describe(a)} {symbol} {describe(b)}", "make both sets: set(...), or {element}")
+        remedy = "make both sets: set(...), or {element}"
+        if symbol == "+":
+            remedy = "sets have no +: write .add(element), or | between two sets"
+        raise node.refuse(f"{describe(a)} {symbol} {describe(b)}", remedy)
     if is_sequence(a) or is_sequence(b):
         return _sequence_operator(evaluator, symbol, a, b, node)
     if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is not Counter:

@@ -64,7 +64,8 @@ def make_record(
 ) -> Box:
     """Construct a record. An omitted field takes the first value of its type."""
     if positional:
-        raise node.refuse("a record made without names", f"write {record_type.names[0]}=...")
+        fields = ", ".join(f"{name}=..." for name in record_type.names)
+        raise node.refuse("a record made without names", f"write {fields}")
     for name in keywords:
         if name not in record_type.names:
             raise missing_field("a record", name, record_type.names, node)

@@ -80,7 +80,7 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         return tabulate(evaluator, operator.getitem, [base, key], node)
     if enum_of(base):
         return tabulate(evaluator, base.value.__getitem__, [key], node)
-    raise _not_indexable(base, node)
+    raise _not_indexable(content if has_type(content, types.RecordType) else base, node)
 
 
 def _not_indexable(base: Any, node: Index | Slice) -> Exception:
@@ -92,6 +92,8 @@ def _not_indexable(base: Any, node: Index | Slice) -> Exception:
         return node.refuse(f"{node.base.text} is a type, not a variable", remedy)
 
     remedy = "index a map, a queue, a list, a tuple or a dict; make a list of others: list(...)"
+    if has_type(base, types.RecordType):
+        remedy = f"write {' or '.join(f'{node.base.text}.{name}' for name in base.type.names)}"
     if isinstance(base, Method):
         remedy = f"call it; if {base.name} is a variable too, one of the two needs another name"
     return node.refuse(f"{describe(base)} cannot be indexed", remedy)

@@ -2,8 +2,8 @@
 
 The core language makes truth tests and evaluation order explicit, so the meaning of Python's syntax is decided once,
 here. Start with ``core.py`` (the nodes), then ``lowering.py`` (syntax) and ``library.py`` (built-in functions).
-``source.py`` finds the syntax tree of a function, and ``binding.py`` matches arguments to parameters. ``names.py``
-and ``class_body.py`` find mistakes without executing anything.
+``source.py`` finds the syntax tree of a function, and ``binding.py`` matches arguments to parameters. ``names.py``,
+``class_body.py`` and ``constant_tests.py`` find mistakes without executing anything.
 
 To add a construct of Python:
 

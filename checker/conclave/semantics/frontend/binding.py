@@ -1,12 +1,16 @@
 """Binds call arguments to the parameters of a function, by Python's rules."""
 
+import ast
+import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.numerals import plural
+from conclave.language.diagnostics.remedies import missing_self
 from conclave.language.model import did_you_mean
 from conclave.semantics.frontend.core import Function
+from conclave.semantics.frontend.source import expression_at
 
 
 def bind(
@@ -39,6 +43,10 @@ def bind(
     extra = arguments[function.positional :]
     is_one_missing = any(name not in bound and name not in function.optional for name in names)
     if is_one_missing or (extra and function.rest is None):
+        if len(extra) == 1 and lacks_self(function):
+            raise missing_self(function.name, names, function.position)
+        if len(extra) == 1 and re.match(r"self\.\w+\(self[,)]", expression_at(position)):
+            remedy = "leave self out of the parentheses: Python passes it"
         count = len(arguments) + len(keywords)
         problem = f"a call with {plural(count, 'argument')} of {signature}, which takes {len(names)}"
         if names[:1] == ("self",):
@@ -49,6 +57,22 @@ def bind(
     if function.rest is not None:
         bound[function.rest] = collect(extra)
     return bound
+
+
+def lacks_self(function: Function) -> bool:
+    """Return whether a function is defined as a method, but has no parameter for the model."""
+    tree = function.at.syntax
+    if not isinstance(tree, ast.FunctionDef) or tree is not function.source.tree:
+        return False
+    owner = function.source.function.__qualname__.rpartition(".")[0]
+    is_method = bool(owner) and not owner.endswith("<locals>")
+    is_static = any(ast.unparse(decorator) in ("staticmethod", "classmethod") for decorator in tree.decorator_list)
+    if not is_method or is_static or "self" in function.parameters:
+        return False
+
+    # The first parameter may be the model under another name.
+    owners = {ast.unparse(node.value) for node in function.source.nodes if isinstance(node, ast.Attribute)}
+    return "self" in owners or owners.isdisjoint(function.parameters[:1])
 
 
 def default_of(function: Function, name: str) -> Any:

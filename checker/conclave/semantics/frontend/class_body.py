@@ -1,18 +1,27 @@
-"""Lints the body of a model class for names defined twice and methods that are never called."""
+"""Lints the body of a model class for names defined twice, and for methods that are misspelt or never called."""
 
 import ast
+import difflib
 import linecache
 import re
 import sys
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.constructors import constructor_remedy
+from conclave.language.diagnostics.remedies import typed_parameters
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
-from conclave.semantics.frontend.source import body_of, node_position
+from conclave.language.network import Network
+from conclave.semantics.frontend.source import body_of, node_position, statements_in
 
 _INITIALIZER = re.compile(r"_*(post_)?(init|initial|initiali[sz]e|set_?up)(_state|_values)?_*", re.IGNORECASE)
 """Names of methods that are meant to set the initial state."""
+
+_HOOKS = ("is_leader", "leader_of", "term_of", "is_rightful", "announces", "takes_turns", "can_elect", "can_hear")
+"""Methods that only the properties of elections call, so that a misspelling changes what they check."""
 
 
 def defined_twice(cls: type) -> Iterator[ModelMistake]:
@@ -42,10 +51,55 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
     """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
     for node, file in _unused_methods(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
-            remedy = "write @rule(...) or @receive(...) above it, or remove it"
+            remedy = f"write {_decorator_for(node, model)} above it, or remove it"
             if _INITIALIZER.fullmatch(node.name):
                 remedy = constructor_remedy(getattr(model, node.name), model)
             yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
+
+
+def _decorator_for(node: ast.FunctionDef, model: type[Model]) -> str:
+    """Guess from its parameters which decorator a method lacks."""
+    names = [argument.arg for argument in node.args.args[1:]]
+    networks = [name for name, value in model.declared_variables.items() if isinstance(value, Network)]
+    if len(names) >= 3 and networks:
+        return " or ".join(f"@receive({', '.join([net, *typed_parameters(model, names[3:])])})" for net in networks)
+
+    imported = getattr(model, node.name).__globals__
+    word = "timeout" if "timeout" in imported and "rule" not in imported else "rule"
+    return f"@{word}({', '.join(typed_parameters(model, names))})" if names else f"@{word}"
+
+
+def misspelt_hooks(model: type[Model]) -> dict[str, ModelWarning]:
+    """Return a warning for each hook of the environment that the model leaves out, but nearly names in a method."""
+    defined = {name for cls in model.__mro__ if not is_environment_class(cls) for name in vars(cls)}
+    hooks = [name for name in _HOOKS if hasattr(model, name) and name not in defined]
+    warnings = {}
+    for node, file in _unused_methods(model):
+        for hook in difflib.get_close_matches(node.name.lower(), hooks, n=1, cutoff=0.8):
+            problem = f"nothing calls {node.name}, and the model has no {hook}"
+            warnings[hook] = ModelWarning("unused method", problem, f"rename it to {hook}", node_position(node, file))
+    return warnings
+
+
+def misplaced_methods(model: type[Model]) -> Iterator[ModelWarning]:
+    """Warn about each unused function that takes ``self``, but is not indented as a method of its class."""
+    body, file = body_of(model)
+    if not body or is_conclave_file(file) or file.startswith(SHIPPED_DIRS):
+        return
+
+    text = "".join(linecache.getlines(file))
+    statements = statements_in(file)
+    methods = {member for node in statements if isinstance(node, ast.ClassDef) for member in node.body}
+    following = [node for node in statements if isinstance(node, ast.ClassDef) and node.lineno > body[-1].lineno]
+    end = min((node.lineno for node in following), default=sys.maxsize)
+    for node in statements:
+        if not isinstance(node, ast.FunctionDef) or node in methods or not body[0].lineno < node.lineno < end:
+            continue
+        takes_self = [argument.arg for argument in node.args.args[:1]] == ["self"]
+        if takes_self and len(re.findall(rf"(?<!self\.)\b{node.name}\b", text)) == 1:
+            problem = f"{node.name} is not indented as a method of {model.__name__}, so the model does not have it"
+            remedy = f"indent its def by {body[0].col_offset} spaces, and its body to match"
+            yield ModelWarning("unused method", problem, remedy, node_position(node, file))
 
 
 def unchecked_predicates(model: type[Model]) -> dict[str, str]:

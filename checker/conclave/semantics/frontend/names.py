@@ -4,6 +4,8 @@ It finds mistakes before execution, and so also in branches that the current par
 """
 
 import inspect
+import linecache
+import re
 from collections.abc import Iterator
 from enum import Enum
 from types import FunctionType
@@ -11,12 +13,15 @@ from typing import Any
 
 from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.declarations import trailing_comma
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.remedies import known_name_remedy, missing_self
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, did_you_mean
 from conclave.semantics.frontend import core
+from conclave.semantics.frontend.binding import lacks_self
 from conclave.semantics.frontend.core import Attribute, Function, Local, Node, Outer
 from conclave.semantics.frontend.library import is_tabulated
 from conclave.semantics.frontend.source import is_foreign
@@ -85,6 +90,8 @@ def _attribute_mistakes(
     if isinstance(node.base, Local) and node.base.name == self_name:
         if not hasattr(type(model), name) and name not in model.variables:
             yield missing_member(model, name, node)
+        elif mistake := trailing_comma(inspect.getattr_static(type(model), name, None)):
+            yield mistake
         return
 
     owner = _resolve(node.base, function) if isinstance(node.base, Outer) else None
@@ -104,6 +111,10 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
         return node.refuse(f"{name} is annotated, but not declared", remedy)
 
+    if name == "send" and model.networks:
+        remedy = " or ".join(f"self.{network}.send" for network in model.networks)
+        return node.refuse(f"{cls.__name__} has no send", f"write {remedy}")
+
     word = name.removeprefix("is_").removeprefix("has_")
     if isinstance(model, Crashes) and word in _ALIVE_BY_WORD:
         test = "self.alive[i]" if _ALIVE_BY_WORD[word] else "not self.alive[i]"
@@ -111,13 +122,22 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
         return node.refuse(f"{cls.__name__} has no {name}", remedy)
 
     candidates = [*model.variables, *model.parameters, *(member for member in dir(cls) if not member.startswith("_"))]
-    return node.refuse(f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}", remedy)
+    if hint := did_you_mean(name, candidates):
+        remedy = f"correct the name, or {remedy}"
+    return node.refuse(f"{cls.__name__} has no {name}{hint}", remedy)
 
 
 def _undefined_name(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:
     name = node.name
+    if name == "self" and lacks_self(function):
+        return missing_self(function.name, function.parameters, function.position)
     if hasattr(type(model), name) or name in model.variables:
         return node.refuse(f"{name} is not defined here", f"write {self_name or 'self'}.{name}")
+    if remedy := known_name_remedy(name):
+        return node.refuse(f"{name} is not defined here", remedy)
+
+    if re.search(f"[\"']{name}[\"']", "".join(linecache.getlines(function.source.file))):
+        return node.refuse(f"{name} is not defined here", f'if you mean the text, write "{name}"; otherwise define it')
 
     attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
     candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
@@ -164,7 +184,9 @@ def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
     module = getattr(function, "__module__", None) or ""
     remedy = _REMEDIES.get(name.rpartition(".")[2], "write out what you need as a method or a function of your own")
     if module == "random" or name.startswith("random.") or ".random." in name:
-        remedy = "draw a parameter of the rule: @rule(i=Node, x=Uniform(Range(6)))"
+        remedy = "draw a parameter of the rule: @rule(i=Node, x=Uniform(Range(6))), and add x to the method"
+    elif name.rpartition(".")[2] == "sleep":
+        remedy = "delete the call, since any time may pass between two steps; to wait, use @timeout or a Timer"
     elif module == "time" or name.startswith("datetime."):
         remedy = "time passes by itself: declare a Timer, and ask whether it has run out"
     return ForeignCall(f"a call of {name}, which is no function of the model", remedy, node.position)

@@ -27,6 +27,7 @@ from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.remedies import encoding_mistake
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -193,7 +194,7 @@ def _find_tree(function: FunctionType, code: CodeType, position: Position) -> as
     text = "".join(linecache.getlines(file, function.__globals__))
     if not text:
         problem = f"the source of {function.__qualname__} cannot be read"
-        raise ModelMistake(problem, "keep the model in a file", position)
+        raise encoding_mistake(file) or ModelMistake(problem, "keep the model in a file", position)
 
     try:
         trees = _trees(text, file, code.co_name == "<lambda>").get(code.co_firstlineno, [])
@@ -321,6 +322,10 @@ def _spans(tree: ast.FunctionDef | ast.Lambda, code: CodeType) -> bool:
     return bool(columns) and all(start <= a and b <= end for a, b in columns)
 
 
+def statements_in(file: str) -> tuple[ast.AST, ...]:
+    return _statements("".join(linecache.getlines(file)), file)
+
+
 def expression_at(position: Position) -> str:
     """Return the text of the longest expression that starts at a position, or an empty string."""
     nodes = _syntax("".join(linecache.getlines(position.file)), position.file)
@@ -330,7 +335,7 @@ def expression_at(position: Position) -> str:
 
 def assignment_at(position: Position) -> ast.Assign | ast.AugAssign | None:
     """Return the assignment that covers the line of a position, unless there are several."""
-    statements = _statements("".join(linecache.getlines(position.file)), position.file)
+    statements = statements_in(position.file)
     assignments = (node for node in statements if isinstance(node, ast.Assign | ast.AugAssign))
     matches = [node for node in assignments if covers_line(node, position.line)]
     return matches[0] if len(matches) == 1 else None
@@ -338,7 +343,7 @@ def assignment_at(position: Position) -> ast.Assign | ast.AugAssign | None:
 
 def assertion_at(position: Position) -> ast.Assert | None:
     """Return the assertion that covers the line of a position, unless another statement begins on one of its lines."""
-    nodes = _statements("".join(linecache.getlines(position.file)), position.file)
+    nodes = statements_in(position.file)
     statements = [node for node in nodes if isinstance(node, ast.stmt)]
     for node in statements:
         if isinstance(node, ast.Assert) and covers_line(node, position.line):

@@ -1,0 +1,67 @@
+"""Explains a ``SyntaxError`` in a user's file, above all one that comes from pasting text out of the manual."""
+
+import linecache
+import re
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.diagnostics.remedies import encoding_mistake
+
+_INDENT = 4
+
+_PASTED = {
+    r"\+ {3,}\S": "delete the + of the diff, and keep the spaces after it",
+    r"- {3,}\S": "delete this line: a diff marks with - what it removes",
+    r"```": "delete this line: it only marks code in Markdown",
+    r"\$ |conclave \w": "delete this line, and type the command in a terminal, without the $",
+}
+"""Beginnings of lines that are not Python. Python may notice one of them only in a later line."""
+
+_BY_LINE = {
+    r"\s*(when|within) .*:\s*(#|$)": "write the condition in parentheses, without a colon: when(...) or within(...)",
+    r"\s*(when|within)\(.*\):\s*(#|$)": "delete the colon, and do not indent the lines after it",
+    r"[^#]*\+\+\s*(#|$)": "write += 1 for ++",
+    r"\s*else if ": "write elif for else if",
+}
+
+_BY_MESSAGE = {
+    "Maybe you meant '=='|perhaps you meant \"==\"": "write == to compare",
+    "tabs and spaces": f"replace each tab by spaces, {_INDENT} for each level",
+    r"U\+00A0": "replace each no-break space by a plain space",
+    r"U\+201[89CD]": 'write straight quotes: "',
+    "expected ':'": "end the line with a colon, and indent its block; a guard is written when(...)",
+}
+
+
+def syntax_mistake(error: SyntaxError, file: str) -> ModelMistake:
+    """Return the mistake for an error in loading ``file``, which may be in a file that it imports."""
+    file = error.filename or file
+    if mistake := encoding_mistake(file):
+        return mistake
+
+    number = error.lineno or 1
+    linecache.checkcache(file)
+    lines = linecache.getlines(file)[:number]
+    for k, line in enumerate(lines, 1):
+        for pattern, remedy in _PASTED.items():
+            if k >= number - 1 and re.match(pattern, line):
+                return ModelMistake("this line is not Python", remedy, Position(file, k, 1))
+
+    problem = f"Python cannot read this: {error.msg}"
+    remedies = [remedy for pattern, remedy in _BY_LINE.items() if re.match(pattern, "".join(lines[-1:]))]
+    remedies += [remedy for pattern, remedy in _BY_MESSAGE.items() if re.search(pattern, error.msg)]
+    if isinstance(error, IndentationError) and not remedies:
+        return _indentation_mistake(problem, file, lines)
+    remedies.append("fix the syntax")
+    return ModelMistake(problem, remedies[0], Position(file, number, error.offset or 1))
+
+
+def _indentation_mistake(problem: str, file: str, lines: list[str]) -> ModelMistake:
+    """If the first line of a block is indented wrongly, Python blames the second."""
+    last_two = [(k, line) for k, line in enumerate(lines, 1) if line.strip()][-2:]
+    for k, line in last_two:
+        spaces = len(line) - len(line.lstrip(" "))
+        if spaces % _INDENT and line.count("(") >= line.count(")"):
+            remedy = f"indent this line by {_INDENT * round(spaces / _INDENT)} spaces, not {spaces}"
+            return ModelMistake(problem, remedy, Position(file, k, spaces + 1))
+    remedy = f"indent the lines of a block alike, and {_INDENT} spaces more than the line with its colon"
+    return ModelMistake(problem, remedy, Position(file, len(lines) or 1, 1))
