@@ -36,6 +36,9 @@ MOST_DRAWS = 50_000
 
 _MOST_REPEATS = 6
 
+_LAST_TURN = 2**31 - 19
+"""A bound that no other decision has. ``SeededBackend`` answers a decision with this bound by the seed."""
+
 
 class TooManyDraws(BaseException):
     """No ``Exception``, since Hypothesis would take minutes to shrink such an example."""
@@ -99,6 +102,11 @@ def randoms() -> st.SearchStrategy[Random]:
     return strategy_of(lambda random: random)
 
 
+def in_turn(*kinds: T) -> st.SearchStrategy[T]:
+    """Under ``seeded``, consecutive seeds take the kinds in turn, so that a small batch misses none."""
+    return st.integers(0, _LAST_TURN).map(lambda turn: kinds[turn % len(kinds)])
+
+
 class SeededBackend(PrimitiveProvider):
     """Draws each example evenly, from a ``Random`` with the next seed. Hypothesis shrinks a failure as usual."""
 
@@ -108,17 +116,21 @@ class SeededBackend(PrimitiveProvider):
     def __init__(self, conjecturedata: Any, /) -> None:
         super().__init__(conjecturedata)
         self._seeds = chain(self.seeds, count(max(self.seeds, default=-1) + 1))  # others replace rejected examples
+        self._seed = 0
         self._random = Random(0)
 
     @contextmanager
     def per_test_case_context_manager(self) -> Iterator[None]:
-        self._random = Random(next(self._seeds))
+        self._seed = next(self._seeds)
+        self._random = Random(self._seed)
         yield
 
     def draw_boolean(self, p: float = 0.5) -> bool:
         return self._random.random() < p
 
     def draw_integer(self, min_value: Any = None, max_value: Any = None, **_: Any) -> int:
+        if max_value == _LAST_TURN:
+            return self._seed
         return self._random.randint(min_value, max_value)
 
     def draw_float(self, *, min_value: float = 0.0, max_value: float = 1.0, **_: Any) -> float:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 
 from conclave.semantics.interpreter.interpreter import Interpreter
-from tests.generation.drawing import TooManyDraws, randoms, seeded, strategy_of
+from tests.generation.drawing import TooManyDraws, in_turn, randoms, seeded, strategy_of
 from tests.generation.examples import map_examples
 from tests.random_models import RandomModel
 
@@ -46,6 +46,11 @@ def test_a_failure_shrinks_to_its_cause() -> None:
         never_crashes()
     assert len(failed[0]) > 5
     assert failed[-1] == [("crash", 3)]
+
+
+def test_seeds_take_the_kinds_in_turn_and_keep_their_cases() -> None:
+    drawn = map_examples(lambda *case: case, in_turn(*"abc"), strategy_of(history), seeds=range(2, 7))
+    assert drawn == [(kind, history(Random(seed))) for seed, kind in enumerate("cabca", 2)]
 
 
 def test_a_long_example_is_not_dropped() -> None:

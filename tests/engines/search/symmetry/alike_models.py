@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
-from tests.generation.drawing import strategy_of
+from tests.generation.drawing import in_turn, strategy_of
 from tests.random_models import RandomModel
 
 NODES = 3
@@ -199,8 +199,8 @@ def alike_model(random: Random, is_spoiled: bool) -> RandomModel:
 
 
 def alike_models(*spoiled: bool) -> st.SearchStrategy[RandomModel]:
-    """Models whose ``is_spoiled`` is one of the arguments."""
-    return strategy_of(lambda random: alike_model(random, random.choice(spoiled)))
+    """Models whose ``is_spoiled`` is each of the arguments in turn."""
+    return in_turn(*spoiled).flatmap(lambda is_spoiled: strategy_of(alike_model, is_spoiled))
 
 
 def scopes() -> st.SearchStrategy[tuple[Scope, Scope]]:
