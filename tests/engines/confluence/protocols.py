@@ -10,7 +10,7 @@ from string import ascii_lowercase
 from hypothesis import strategies as st
 
 from tests.generation.chooser import Chooser
-from tests.generation.drawing import strategy_of
+from tests.generation.drawing import in_turn, strategy_of
 from tests.random_models import RandomModel
 
 HEADER = """
@@ -54,11 +54,23 @@ FORMULAS = (
     "always(self.p)",
 )
 
+RACES = {
+    "variables": ("if message.kind == 0:", "    self.phase[i] = (sender - i) % 3"),
+    "links": (
+        "if message.kind == 0:",
+        "    self.say(i, i + 1, (sender - i) % 3)",
+        "else:",
+        "    self.phase[i] = message.kind",
+    ),
+    "guards": ("when(message.kind != 0 or len(self.heard[i]) == 0)", "self.heard[i].add(sender)"),
+}
+"""Endings of a handler, by where the order of two senders shows. The random actions rarely tell senders apart."""
 
-def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> RandomModel:
+
+def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False, race: str | None = None) -> RandomModel:
     """A random protocol. A symmetric one stays the same if the nodes are rotated.
 
-    In a ring, each node sends only to the next one.
+    In a ring, each node sends only to the next one. With one of ``RACES``, two messages compete for a node.
     """
     chance = Chooser(rng).chance
     has_counter, has_timer, has_cycles = chance(20), chance(8), chance(30 if is_ring else 12)
@@ -113,6 +125,11 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
     def fair() -> str:
         return rng.choice([""] * 8 + [", fair=None", ", fair='strong'"] + [", prompt=True"] * 10 * has_timer)
 
+    def budgets() -> list[int]:
+        if race and not is_symmetric:
+            return rng.sample([0, 1, 1], 3)
+        return [rng.choice([0, 1, 1, 2]) for _ in range(3)] if chance(60) and not is_symmetric else [1, 1, 1]
+
     crashes = int(chance(40))
     faults = rng.choice(["", "", "", "", "", "losses=1, ", "duplicates=1, ", "order=ANY, "])
     lines = [
@@ -121,7 +138,7 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
             restarts=int(crashes and chance(25)),
             time=f"Counter(spread={rng.choice([1, 2])})" if has_counter else "Range(1)",
             total=rng.choice(["Range(8)" if has_cycles else "int", "Range(8)", "Range(3)"]),
-            budgets=[rng.choice([0, 1, 1, 2]) for _ in range(3)] if chance(60) and not is_symmetric else [1, 1, 1],
+            budgets=budgets(),
             network=faults + rng.choice(["capacity=5", "capacity=2", *["", ""] * (not has_cycles)]),
         )
     ]
@@ -133,8 +150,9 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
             "        self.heard[i].clear()",
         ]
     lines += [f"    @rule(i=Crashes.Node{fair()})", "    def start(self, i):", "        when(self.budget[i] > 0)"]
-    lines += [f"        when({test('i')})"] * chance(30) + [f"        {action(None)}"] * chance(40)
-    lines += ["        self.timer[i] = 1"] * has_timer + [f"        {send()}"]
+    lines += [f"        when({test('i')})"] * chance(0 if race else 30) + [f"        {action(None)}"] * chance(40)
+    lines += ["        self.timer[i] = 1"] * has_timer
+    lines += ["        self.spend(i, 0, [i + 1, i + 2])" if race else f"        {send()}"]
     if chance(60):
         lines += [f"    @rule(i=Crashes.Node{fair()})", "    def expire(self, i):"]
         lines += [f"        when(self.phase[i] == {rng.randrange(2)} and {test('i', 60)})"]
@@ -145,6 +163,8 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
     for kind in range(3):
         lines += [f"        if message.kind == {kind} and {test('i', 10) if chance(50) else True}:"]
         lines += [f"            {action(kind)}" for _ in range(rng.choice([1, 1, 2]))]
+    if race:
+        lines += [f"        {line}" for line in RACES[race]]
     for name in "pqr":
         first, second = (test(str(rng.randrange(3)), 10) for _ in range(2))
         if chance(40) or is_symmetric:
@@ -153,6 +173,11 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
     if chance(60):
         lines += [f"    @{rng.choice(['invariant', 'invariant', 'reachable'])}", "    def safe(self):"]
         lines += ["        return self.r()" if lines[-2].endswith("invariant") else "        return not self.r()"]
+    if race:  # the search forgets variables that nothing reads, and with them the winner
+        lines += ["    @temporal", "    def claim_outcome(self):", "        return eventually_always(self.outcome)"]
+        lines += ["    def outcome(self):"]
+        weight = "self.phase[i] + self.total[i] + self.budget[i] + len(self.heard[i]) + self.flag"
+        lines += [f"        return all(({weight}) % 2 == {rng.randrange(2)} for i in self.Node)"]
     if chance(10):
         lines += ["    @step_property", "    def steady(self, after):", "        return after.r() or not self.r()"]
     for k, formula in enumerate(rng.sample(FORMULAS, 2)):
@@ -161,7 +186,9 @@ def protocol(rng: Random, is_symmetric: bool = False, is_ring: bool = False) -> 
 
 
 def protocols(is_symmetric: bool = False, is_ring: bool = False) -> st.SearchStrategy[RandomModel]:
-    return strategy_of(protocol, is_symmetric, is_ring)
+    """Half of them have a race, except in a ring, in which a node hears from only one other."""
+    races = st.none() if is_ring else in_turn(None, *RACES, None, None)
+    return races.flatmap(lambda race: strategy_of(protocol, is_symmetric, is_ring, race))
 
 
 def pinned_protocol(name: str) -> RandomModel:

@@ -99,11 +99,6 @@ def test_eager_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest
     assert compare_protocol(pinned_protocol("unliftable"))["model error"]
 
 
-@pytest.mark.soundness
-def test_steps_that_do_not_commute_keep_both_orders() -> None:
-    assert compare_protocol(pinned_protocol("ordered_messages"))["states holds"]
-
-
 def compare_actors(seed: int) -> bool:
     """Compare the engines on a generated actor, and return whether there was a reduction."""
     text, faults = generated(Random(seed)), [{}, {"crashes": 1}, {"losses": 1}][seed % 3]

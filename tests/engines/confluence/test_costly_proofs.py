@@ -12,7 +12,8 @@ from conclave.engines.search import exploration
 from conclave.engines.search.memory import state_graph
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
-from tests.engines.confluence.protocols import protocols
+from tests.engines.confluence.protocols import protocol
+from tests.generation.drawing import strategy_of
 from tests.generation.examples import map_examples
 from tests.random_cases import cases
 from tests.random_models import RandomModel
@@ -53,7 +54,7 @@ def test_random_protocols(is_brief: bool, monkeypatch: pytest.MonkeyPatch) -> No
     if is_brief:  # the explorer's attempt ends at its first report
         monkeypatch.setattr(exploration, "_FIRST_SLICE", 1e-6)
         monkeypatch.setattr(engine, "_FEW_STATES", 0.5)
-    map_examples(compare, protocols(), seeds=range(is_brief, cases(16), 2))
+    map_examples(compare, strategy_of(protocol), seeds=range(is_brief, cases(16), 2))
 
 
 def compare(made: RandomModel) -> None:
