@@ -42,7 +42,35 @@ def random_case(rng: Random, fair: bool = True) -> Case:
     groups = rng.randint(0, 4) if fair else 0
     group = [rng.randrange(groups) if groups and rng.random() < 0.8 else -1 for _ in range(labels)]
     bias = rng.choice([0.0, 0.5, 1.0])
-    return Case(edges, initial, atoms, steps, group, [rng.random() < bias for _ in range(groups)])
+    case = Case(edges, initial, atoms, steps, group, [rng.random() < bias for _ in range(groups)])
+    if fair and states > 2 and rng.random() < 0.35:
+        _begin_with_loop(rng, case)
+    return case
+
+
+def _begin_with_loop(rng: Random, case: Case) -> None:
+    """Join the first states in a loop with one exit, which a run must take only if that is strongly fair.
+
+    Among edges that are all random, the strength of fairness rarely matters.
+    """
+    states = len(case.edges)
+    length = rng.randint(2, states - 1)
+    onward = len(case.group)
+    outward = onward + 1
+    for state in range(length):
+        inner = [(label, target) for label, target in case.edges[state] if target < length]
+        case.edges[state] = [*inner, (onward, (state + 1) % length)]
+    case.edges[rng.randrange(length)].append((outward, rng.randrange(length, states)))
+    case.initial = [0]
+    for values in case.atoms.values():
+        if rng.random() < 0.7:  # the atom tells whether a run has left
+            values[:] = [values[0] == (state < length) for state in range(states)]
+
+    for _ in (onward, outward):
+        case.group.append(len(case.strong))
+        case.strong.append(rng.random() < 0.5)
+        for values in case.steps.values():
+            values.append(rng.random() < 0.4)
 
 
 def graphs(fair: bool = True) -> st.SearchStrategy[Case]:

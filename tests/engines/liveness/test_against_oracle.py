@@ -49,7 +49,8 @@ def compare_linear(case: oracle.Case, claim: Formula) -> bool:
 @pytest.mark.parametrize("kind", KINDS)
 @batches(50, middle=150, full=1500)
 def test_ltl(kind: str, seeds: range) -> None:
-    verdicts = map_examples(compare_linear, graphs(), KINDS[kind], seeds=seeds)
+    first = 10_000 * [*KINDS].index(kind)  # other graphs for each kind
+    verdicts = map_examples(compare_linear, graphs(), KINDS[kind], seeds=[first + seed for seed in seeds])
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85, "the random cases do not tell right from wrong"
 
 

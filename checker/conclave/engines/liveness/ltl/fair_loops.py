@@ -147,6 +147,7 @@ class LoopFinder:
             vertex, acceptance, weak, enabled, taken = progress
             goal = start if progress.is_fair else -1  # Return only once nothing else is left to do.
             edges = self.walk(vertex, goal, acceptance, take=weak | (enabled - taken), disable=weak)
+            assert edges, "the SCC has no fair loop"
             loop = loop + edges
             progress = reduce(self._advance, edges, progress)
         return loop
