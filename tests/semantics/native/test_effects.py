@@ -21,7 +21,7 @@ from conclave.semantics.native import effects, step
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem
-from tests.generation.drawing import strategy_of
+from tests.generation.drawing import in_turn, strategy_of
 from tests.generation.examples import batches, choices, map_examples
 from tests.horizon import UpToHorizon
 from tests.random_models import RandomModel
@@ -165,8 +165,8 @@ def compare_steps(
 
 @batches(2, middle=25, full=100)
 def test_steps_and_errors_are_those_of_the_interpreter(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
-    is_optimized = st.sampled_from([False] * 7 + [True])
-    options = MIN_SAVINGS, is_optimized, st.booleans(), choices()
+    is_optimized = in_turn(*[False] * 7, True)
+    options = MIN_SAVINGS, is_optimized, in_turn(False, True), choices()
     map_examples(partial(compare_steps, monkeypatch), strategy_of(handlers), *options, seeds=seeds)
 
 

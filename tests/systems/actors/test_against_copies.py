@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from conclave import Actor, check, invariant
 from conclave.systems.actors import numbering
-from tests.generation.drawing import strategy_of
+from tests.generation.drawing import in_turn, strategy_of
 from tests.generation.examples import batches, map_examples
 from tests.generation.source import Source
 from tests.systems.actors.copying import Plain, Search, generated
@@ -51,4 +51,4 @@ def compare(made, n, faults, warms_up):
 @batches(1, middle=2, full=28)
 def test_same_as_a_search_that_copies(seeds):
     actors = strategy_of(generated).map(Source)
-    map_examples(compare, actors, st.sampled_from([2, 2, 3]), st.sampled_from(FAULTS), st.booleans(), seeds=seeds)
+    map_examples(compare, actors, st.sampled_from([2, 2, 3]), in_turn(*FAULTS), in_turn(True, False), seeds=seeds)
