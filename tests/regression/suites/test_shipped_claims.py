@@ -22,8 +22,8 @@ FAULTS = {
     "up to two duplicates": {"duplicates": 2},
     "lost connections": {"cuts": "unlimited"},
     "clock drift up to `margin`": {"drift": 1, "margin": 1},
-    "crashes of stores": {"store_crashes": 3},
-    "and failures of servers": {"failures": 2},
+    "three crashes of stores": {"store_crashes": 3},
+    "and two failures of servers": {"failures": 2},
 }
 """Any other phrase names a parameter that is unlimited."""
 
@@ -37,7 +37,7 @@ def claimed_proofs():
         for phrase in re.split("[,;] ", faults):
             parameters |= phrases.get(phrase, {re.sub("[ -]", "_", phrase): "unlimited"})
         for model in re.findall("`(.+?)`", models):
-            for name in properties.removesuffix(", of two servers").split(", "):
+            for name in re.sub(", (of two servers|up to the horizon)$", "", properties).split(", "):
                 yield model, name, parameters
 
 
