@@ -1,4 +1,4 @@
-"""The table of departures is complete, and each departure in use is exact, explored, or marks the verdict."""
+"""``departures.py`` is complete, and each departure in use is exact, explored, or marks the verdict."""
 
 import ast
 import json

@@ -1,4 +1,4 @@
-"""Each template has the real result at least once, and the templates reach what the table of departures calls exact."""
+"""Each template has the real result at least once, and the templates reach what ``departures.py`` calls exact."""
 
 import sys
 from functools import reduce
