@@ -274,7 +274,7 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     ):
         hint = did_you_mean(unknown[1], PUBLIC_NAMES)
         remedy = known_name_remedy(unknown[1])
-        remedy = f"delete it here, and {remedy}" if remedy else "correct the name; conclave help reference lists all"
+        remedy = f"delete it here, and {remedy}" if remedy else "correct the name (see conclave help reference)"
         return ModelMistake(f"conclave has no {unknown[1]}{hint}", remedy, place)
     if isinstance(cause, ImportError):
         return ModelMistake(str(cause), "install or correct what is imported", place)
