@@ -137,6 +137,7 @@ class Wired(Chair):
         ("chang-roberts", {"n": 2, "wrong_suspicions": 1}, "never asks suspects"),
         (Chair, {"reboots": 1}, "store never crashes"),
         (Wired, {"n": 1, "cut_links": 1}, "only one node"),
+        *(("lease", {"n": 2, name: 1}, "external process") for name in ("partitions", "broken_links", "cut_links")),
     ],
 )
 def test_a_parameter_without_effect_gets_a_warning(model: Any, parameters: dict[str, int], reason: str) -> None:
@@ -153,6 +154,10 @@ def test_a_parameter_that_nothing_reads_gets_a_warning(
 ) -> None:
     with pytest.warns(ConclaveWarning, match=f"{parameter}=1 has no effect.*{reason}"):
         check(written(tmp_path, SEAT.format(claims=claims)), **{parameter: 1})
+
+
+def test_a_partition_has_an_effect_on_a_network_between_nodes() -> None:
+    assert not check("chang-roberts", properties="uniqueness", n=2, partitions=1).warnings
 
 
 def test_an_actor_gets_the_warnings_too(tmp_path: Path) -> None:

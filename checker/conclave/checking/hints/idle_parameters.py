@@ -139,8 +139,12 @@ def _reasons_for_own(model: Model, parameter: Parameter, source: _Source) -> Ite
 def _reasons_for_links(model: Partitions, source: _Source) -> Iterator[str]:
     if model.n == 1:
         yield "there is only one node"
-    if not model.networks and not source.mentions(*_LINK_READERS, *_LINK_STATE):
+    if source.mentions(*_LINK_READERS, *_LINK_STATE):
+        return
+    if not model.networks:
         yield "it has no network, and never asks reaches(i, j) or suspects(i, j)"
+    elif not any(links.has_link(i, j) for links in model.networks.values() for i in model.Node for j in model.Node):
+        yield "its links all end at an external process, and only links between nodes fail"
 
 
 def _has_party_crashes(model: Model) -> bool:
