@@ -109,6 +109,7 @@ SLIPS = [
     Slip("self.net.send", "self.send", "has no send |", "self.net.send"),
     Slip(SEND, 'self.net.send("grant", i, sender)', "'grant' is no value | send(source, target, message)"),
     Slip(SEND, 'self.net.send(sender, "grant")', "3 arguments | send(source, target, message)"),
+    Slip("self.net.send(i, j,", "self.net.broadcast(i,", "no operation broadcast | self.net.send(i, j, message)"),
     Slip(GRANT, '{"kind": "grant", "term": 1}', "a dict | make one: Message(kind=..., term=...)", model=TERMS),
     Slip(GRANT, 'Message("grant", message.term)', "without names | kind=..., term=...", model=TERMS),
     Slip('message.kind == "grant"', 'message == "grant"', "compared with | .kind", model=TERMS),
@@ -216,6 +217,26 @@ def test_two_leaders_are_no_reason_to_disclaim_recovery(tmp_path):
     assert not any("all_but" in note for note in run.notes)
 
 
+def test_a_crashed_leader_that_all_still_follow_is_told_of_suspects(tmp_path):
+    def notes(text):
+        file = tmp_path / f"vote{len(text)}.py"
+        file.write_text(text.replace("< 3", "< 2"))
+        run = check(find_model(str(file)), engine="explorer", properties=["recovery"], n=3, crashes=1, early_timeouts=0)
+        return [note for note in run.notes if "self.suspects(i, j)" in note]
+
+    (note,) = notes(TERMS)
+    assert note.index("suspects") < note.index("all_but")
+    assert not notes(TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))"))
+
+
+def test_the_remedy_for_random_fits_an_election(complaint):
+    text = "import random\nfrom conclave import Range, Uniform\n" + PLAIN
+    said = complaint(text.replace("voted[i] = True", "voted[i] = random.randrange(6) > 0", 1))
+    decorator = re.search(r"@rule\(.*?\)\)\)", said.remedy)[0]
+    text = text.replace("@rule(i=Election.Node)", decorator).replace("stand(self, i)", "stand(self, i, x)")
+    assert complaint(text.replace("voted[i] = True", "voted[i] = x > 0", 1)) is None
+
+
 SUITE = 'model = "vote.py"\n[[configuration]]\nparameters = { n = 2 }\n'
 
 
@@ -228,6 +249,7 @@ SUITE = 'model = "vote.py"\n[[configuration]]\nparameters = { n = 2 }\n'
         ("run vote.py --n=2", "", "no dashes: n=2"),
         ("run vote.py crash=1", "", "did you mean crashes?"),
         ("run vote.py property=uniqueness", "", "--property uniqueness"),
+        ("run vote.py --property uniqueness,no_dead_end", "", "--property uniqueness --property no_dead_end"),
         ("run n=2 vote.py", "", "name the model first"),
         ("vote.py n=2", "", "write conclave run vote.py"),
         ("check vote.toml", SUITE.replace('"', ""), "quotes around a text"),

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from conclave.base.errors import ModelFault
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
@@ -10,6 +11,7 @@ from conclave.semantics.results.verdict import Outcome, Run
 from conclave.specs.election import elected
 
 _RECOVERY = "recovery"
+_SUSPECT = "all live nodes follow a leader that is down; a guard can notice that with self.suspects(i, j)"
 _TAKE_TURNS = (
     "If leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True; that stops "
     "checking that one leader stays"
@@ -37,6 +39,8 @@ def recovery_notes(result: Run) -> Iterator[str]:
         note = f"if the algorithm is not meant to recover, {_how_to_disclaim(model)}; that stops checking recovery"
         if has_rules and not takes_turns(model) and _leads_in_loop(result):
             note += f". {_TAKE_TURNS}"
+        if has_rules and _ends_under_crashed_leader(result):
+            note = f"{_SUSPECT}. Or, {note}"
         yield note
 
 
@@ -47,6 +51,22 @@ def _leads_in_loop(result: Run) -> bool:
         return False
     interpreter = Interpreter(trace.model)
     return any(interpreter.evaluate(elected, step.before) for step in trace.steps[trace.loop_start :])
+
+
+def _ends_under_crashed_leader(result: Run) -> bool:
+    trace = result.verdict(_RECOVERY).trace
+    if trace is None or trace.loop_start not in (None, len(trace)):
+        return False
+    try:
+        return bool(Interpreter(trace.model).evaluate(_all_follow_crashed_leader, trace.states[-1]))
+    except ModelFault:  # the model has no leader_of, or one that fails in a state without a leader
+        return False
+
+
+def _all_follow_crashed_leader(m: Election) -> bool:
+    followed = [m.leader_of(i) for i in m.Node if m.is_alive(i)]
+    down = [j for j in m.Node if not m.is_alive(j)]
+    return bool(followed) and all(leader in down for leader in followed)
 
 
 def _how_to_disclaim(model: Election) -> str:

@@ -146,7 +146,8 @@ def _call_library(
     callee = node.callee if isinstance(node, core.Call) else core.Constant(at, None)
     lowered = lower_call(function, core.Call(at, callee, positional, keyword_nodes), scope)
     if lowered is None:
-        raise foreign_call(function, callee.text if isinstance(node, core.Call) else describe(Static(function)), node)
+        name = callee.text if isinstance(node, core.Call) else describe(Static(function))
+        raise foreign_call(function, name, node, evaluator.model)
 
     names = [arg.name for arg in (*positional, *(arg for _, arg in keyword_nodes))]
     variables = dict(zip(names, [*arguments, *keywords.values()], strict=True))

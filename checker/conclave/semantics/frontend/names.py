@@ -18,6 +18,7 @@ from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.remedies import known_name_remedy, missing_self
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, did_you_mean
 from conclave.semantics.frontend import core
@@ -55,7 +56,7 @@ def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator
         elif isinstance(node, core.Call):
             callee = _resolve(node.callee, function)
             if _is_foreign(callee, model):
-                yield foreign_call(callee, node.callee.text, node)
+                yield foreign_call(callee, node.callee.text, node, model)
         elif isinstance(node, core.Assign) and isinstance(node.target, Local) and node.target.name in model.variables:
             # A local that is named like a variable, and never read, most likely lacks its "self.".
             name = node.target.name
@@ -179,12 +180,13 @@ class ForeignCall(ModelMistake):
     """A call of an unsupported function. It is harmless in a branch that the parameters disable."""
 
 
-def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
+def foreign_call(function: Any, name: str, node: Node, model: Model) -> ModelMistake:
     """Return the mistake for calling ``function``, which the source refers to as ``name``."""
     module = getattr(function, "__module__", None) or ""
     remedy = _REMEDIES.get(name.rpartition(".")[2], "write out what you need as a method or a function of your own")
     if module == "random" or name.startswith("random.") or ".random." in name:
-        remedy = "draw a parameter of the rule: @rule(i=Node, x=Uniform(Range(6))), and add x to the method"
+        nodes = "Election.Node" if isinstance(model, Election) else "Node"
+        remedy = f"draw a parameter of the rule: @rule(i={nodes}, x=Uniform(Range(6))), and add x to the method"
     elif name.rpartition(".")[2] == "sleep":
         remedy = "delete the call, since any time may pass between two steps; to wait, use @timeout or a Timer"
     elif module == "time" or name.startswith("datetime."):

@@ -116,5 +116,8 @@ def _resolve_name(model: Model, names: Sequence[str], name: str) -> str:
     if key not in names:
         close = difflib.get_close_matches(key, names, n=1)
         hint = f"; did you mean {close[0]}?" if close else "."
+        if "," in name:
+            options = [f"--property {part.strip().replace(' ', '_')}" for part in name.split(",") if part.strip()]
+            hint = f"; give one name at a time: {' '.join(options)}."
         raise UsageError(f"{type(model).__name__} has no property {key or repr(key)}{hint} It has: {', '.join(names)}")
     return key
