@@ -129,10 +129,26 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
         ("all interleavings", "order"),
         ("holds up to the horizon", "bounds"),
         ("weakly fair", "stays enabled"),
+        ("shortest", "fewer steps"),
+        ("claimed", "not checked"),
+        ("checkpoint", "resume"),
+        ("Why", "causes"),
+        ("sizes that suffice", "enlarges"),
+        ("random", "ties"),
+        ("refutation", "violated"),
+        ("✓", "holds"),
+        ("✗", "lost message"),
+        ("★", "leader"),
+        ("●", "name"),
     ],
 )
 def test_a_word_of_the_output(word: str, meaning: str) -> None:
     assert meaning in find_topic(word).definitions[0].text
+
+
+@pytest.mark.parametrize("step", ["stand_together", "decide_early", "give_up_early"])
+def test_the_step_of_any_timeout_opens_the_ways_to_expire(step: str, ask: Ask) -> None:
+    assert "A timeout can expire in three ways" in ask(step)
 
 
 def test_a_word_with_several_meanings(ask: Ask) -> None:

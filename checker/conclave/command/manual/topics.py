@@ -57,6 +57,7 @@ def find_topic(topic: str) -> Answer:
         _part_of_term,
         _part_of_heading,
         _first_cell,
+        _step_of_timeout,
         _term_in_phrase,
         _mention,
     )
@@ -88,6 +89,13 @@ def _other_form(topic: str) -> Answer:
 def _first_cell(topic: str) -> Answer:
     """Find the rows of tables that begin with the word, such as those of options and keys."""
     return Answer([one for one in definitions() if _plain(one.word) == _plain(topic)])
+
+
+def _step_of_timeout(topic: str) -> Answer:
+    """Explain "stand_early" and "stand_together", whatever the model calls its timeout."""
+    if topic.endswith(("_early", "_together")):
+        return Answer(sections=places("timeouts"))
+    return Answer()
 
 
 def _part_of_term(topic: str) -> Answer:
