@@ -196,11 +196,13 @@ print(conclave.check("bully", n=2, properties="uniqueness", engine="bdd", memory
 @pytest.mark.parametrize("spare", [60, large(150), large(300)])
 def test_too_little_address_space_is_no_abort(engine: str, spare: int) -> None:
     code = f"""
-import resource, conclave, conclave.engines.bdd.prover, conclave.engines.confluence.reduction,
-conclave.engines.search.exploration conclave.check("chang-roberts", n=2, engine="explorer") pages =
-int(open("/proc/self/statm").read().split()[0]) limit = pages * resource.getpagesize() + ({spare} << 20)
-resource.setrlimit(resource.RLIMIT_AS, (limit, limit)) print(len(conclave.check("chang-roberts", n=3,
-properties="uniqueness", engine={engine!r}).violated))
+import resource, conclave
+import conclave.engines.bdd.prover, conclave.engines.confluence.reduction, conclave.engines.search.exploration
+conclave.check("chang-roberts", n=2, engine="explorer")
+pages = int(open("/proc/self/statm").read().split()[0])
+limit = pages * resource.getpagesize() + ({spare} << 20)
+resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
+print(len(conclave.check("chang-roberts", n=3, properties="uniqueness", engine={engine!r}).violated))
 """
     environment = {name: value for name, value in os.environ.items() if name != "OXIDD_STACK_SIZE"}
     assert subprocess.check_output([sys.executable, "-c", code], text=True, env=environment).strip() == "0"

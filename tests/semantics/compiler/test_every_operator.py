@@ -166,7 +166,7 @@ def javascript(roots):
         pytest.skip("node is not installed")
     printer = JavaScriptPrinter(SYSTEM)
     script = [
-        (Path(conclave.__file__).parent / "reports/standalone/machine.js").read_text(),
+        (Path(conclave.__file__).parent / "command/reports/standalone/machine.js").read_text(),
         f"const about={json.dumps({'cells': cell_encodings(SYSTEM)})};",
         as_script(printer, {"VALUES": [printer.value(root) for root in roots]}),
         f"console.log(JSON.stringify(VALUES.map(value=>{json.dumps(STATES)}.map(encode).map(value))));",
