@@ -46,6 +46,7 @@ def in_bold(word: str) -> list[str]:
     return [line for page in guides for line in page.text.splitlines() if re.search(pattern, line)]
 
 
+@pytest.mark.quick
 def test_each_word_of_the_product_has_one_definition() -> None:
     counts = {word: len(in_bold(word)) for word in [*NAMES, *TERMS]}
     assert {word: count for word, count in counts.items() if count > 1} == {}
