@@ -227,6 +227,8 @@ def temporal(*bare: Any, **telling: Any) -> Any:
 
 @dataclass(frozen=True)
 class TemporalProperty:
+    """A property of runs, whose ``function`` returns the formula for a bound model."""
+
     name: str
     function: Callable[[Any], Any]
     hints: ReportHints = ReportHints()

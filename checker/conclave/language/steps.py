@@ -13,6 +13,8 @@ from conclave.language.tables import NumberedType
 
 @dataclass(frozen=True)
 class Argument:
+    """The value of one parameter of a rule in a step."""
+
     name: str
     type: Type
     value: Plain

@@ -42,6 +42,8 @@ def instructions_of(code: CodeType) -> Iterator[dis.Instruction]:
 
 @dataclass(frozen=True)
 class AttributeUse:
+    """One place at which a function's bytecode names an attribute."""
+
     name: str
     on_self: bool
     on_base: bool

@@ -227,6 +227,8 @@ class ScalarType(Type):
 
 @dataclass(frozen=True)
 class BoolType(ScalarType):
+    """``False`` and ``True``."""
+
     size = 2
 
     def contains(self, value: Plain) -> bool:

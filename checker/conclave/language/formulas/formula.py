@@ -89,6 +89,8 @@ class Formula(Combined):
 
 @dataclass(frozen=True)
 class Constant(Formula):
+    """True or false."""
+
     value: bool
 
     def __str__(self) -> str:
@@ -125,6 +127,8 @@ class StepAtom(Formula):
 
 @dataclass(frozen=True)
 class Unary(Formula):
+    """The base of the operators with one operand."""
+
     operand: Formula
 
     @property
@@ -134,6 +138,8 @@ class Unary(Formula):
 
 @dataclass(frozen=True)
 class Binary(Formula):
+    """The base of the operators with two operands."""
+
     left: Formula
     right: Formula
 

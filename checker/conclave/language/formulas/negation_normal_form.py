@@ -34,12 +34,16 @@ from conclave.language.formulas.formula import (
 
 @dataclass(frozen=True)
 class Literal:
+    """An atom or its negation."""
+
     atom: Atom | StepAtom
     positive: bool
 
 
 @dataclass(frozen=True)
 class NnfConstant:
+    """True or false."""
+
     value: bool
 
 
@@ -59,17 +63,23 @@ class NnfOr:
 
 @dataclass(frozen=True)
 class NnfNext:
+    """The operand holds in the next state."""
+
     operand: Nnf
 
 
 @dataclass(frozen=True)
 class NnfUntil:
+    """``right`` eventually holds, and ``left`` holds until then."""
+
     left: Nnf
     right: Nnf
 
 
 @dataclass(frozen=True)
 class NnfRelease:
+    """``right`` holds forever, or up to and including a state in which ``left`` holds."""
+
     left: Nnf
     right: Nnf
 

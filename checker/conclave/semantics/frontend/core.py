@@ -129,11 +129,15 @@ class CollectionLiteral(Expression):
 
 
 class Unary(Expression):
+    """A sign or a bitwise complement."""
+
     operator: Literal["-", "+", "~"]
     operand: Expression
 
 
 class Binary(Expression):
+    """An operator other than a comparison, ``and`` and ``or``."""
+
     operator: Operator
     left: Expression
     right: Expression
@@ -278,6 +282,8 @@ class Update(Statement):
 
 
 class Delete(Statement):
+    """``del`` of an item or a slice."""
+
     target: Index | Slice
 
 
@@ -288,6 +294,8 @@ class Evaluate(Statement):
 
 
 class If(Statement):
+    """A branch. Without ``else``, the block ``otherwise`` is empty."""
+
     condition: Expression
     then: Block
     otherwise: Block
