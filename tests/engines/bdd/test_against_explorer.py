@@ -43,9 +43,10 @@ def compare_protocol(made: RandomModel) -> Counter[str]:
         real = truth.verdict(one.property)
         assert "when it is checked" not in one.reason, one.reason
         assert one.outcome in (real.outcome, Outcome.UNKNOWN), one.property
-        if one.trace is not None:
-            assert real.trace is not None and len(one.trace) == len(real.trace)
         kind = "runs" if one.property.startswith("claim") else "states"
+        if one.trace is not None:
+            assert real.trace is not None
+            assert kind == "runs" or len(one.trace) == len(real.trace)  # a lasso need not be a shortest one
         how = " by sets" if "as sets" in one.scope else ""
         said[f"{kind} {real.outcome.value}: {one.outcome.value}{how}"] += 1
     return said
