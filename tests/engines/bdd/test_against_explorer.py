@@ -39,14 +39,18 @@ def compare_protocol(made: RandomModel) -> Counter[str]:
     request, truth = explored(made, MEMORY)
     if truth is None:
         return said
-    for one in run_engine(replace(request, options={}), "bdd").verdicts:
+    found = run_engine(replace(request, options={}), "bdd")
+    to_bad_states = [one.trace.names for name, one in found.violated.items() if not name.startswith("claim")]
+    for one in found.verdicts:
         real = truth.verdict(one.property)
         assert "when it is checked" not in one.reason, one.reason
         assert one.outcome in (real.outcome, Outcome.UNKNOWN), one.property
         kind = "runs" if one.property.startswith("claim") else "states"
         if one.trace is not None:
             assert real.trace is not None
-            assert kind == "runs" or len(one.trace) == len(real.trace)  # a lasso need not be a shortest one
+            # A run to a bad state may refute a temporal property, too, in fewer steps than the explorer's lasso.
+            is_shared = kind == "runs" and one.trace.names in to_bad_states
+            assert is_shared or len(one.trace) == len(real.trace)
         how = " by sets" if "as sets" in one.scope else ""
         said[f"{kind} {real.outcome.value}: {one.outcome.value}{how}"] += 1
     return said
