@@ -167,7 +167,7 @@ def permanent_faults(model: Model) -> list[str]:
     cls = type(model)
     names = []
     for rule in model.rules:
-        if rule.kind is not RuleKind.FAULT:
+        if rule.kind is not RuleKind.FAULT or rule.expiry is not None:  # verdicts name early timeouts and ties
             continue
         if rule.function is None or rule.function.__module__.endswith("party_crashes"):
             names.append(rule.name)  # such a rule exists only if it has a budget
