@@ -252,8 +252,8 @@ def test_an_interrupt_in_the_body_of_a_class_is_one(
     assert main(["run", "chang-roberts", "n=2"]) == 1
     assert capsys.readouterr().err.endswith("conclave: interrupted\n")
     monkeypatch.setattr("conclave.semantics.requests.request.select_properties", defective)
-    with pytest.raises(RuntimeError, match="something else"):
-        main(["run", "chang-roberts", "n=2"])
+    assert main(["run", "chang-roberts", "n=2"]) == 3
+    assert capsys.readouterr().err.endswith("RuntimeError: something else\n")
 
 
 def interrupted_at_exit(words: list[str], before: str = "") -> subprocess.CompletedProcess[str]:

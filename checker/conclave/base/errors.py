@@ -1,4 +1,4 @@
-"""The exceptions for model errors, invalid models and usage errors."""
+"""The exceptions for model errors, invalid models, usage errors and bugs in Conclave."""
 
 from __future__ import annotations
 
@@ -83,6 +83,13 @@ class ModelFault(ConclaveError):
 
 class FailedComputation(ModelFault):
     """A model error that no wider type avoids: an assertion that fails, or a division by zero."""
+
+
+class InternalError(Exception):
+    """A bug in Conclave, which one of its own cross-checks has found.
+
+    It is no ``ConclaveError``, so code that tolerates an invalid variant of a model does not hide it.
+    """
 
 
 class ConclaveWarning(UserWarning):

@@ -31,7 +31,7 @@ from typing import Any, NoReturn
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
-from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.waiting import threads_idle
 
@@ -40,7 +40,7 @@ Work = Callable[[Channel], object]
 _IS_LINUX = sys.platform == "linux"
 
 
-class WorkerFailed(ConclaveError):
+class WorkerFailed(InternalError):
     """The work has raised an exception that it should not. The message has the traceback."""
 
 
@@ -135,7 +135,8 @@ class Worker:
     def messages(self) -> Iterator[Any]:
         """Yield the messages that have arrived, without waiting. After the last one, raise what has ended the work.
 
-        That is its own ``UsageError``, ``ModelMistake`` or ``GaveUp``, else ``WorkerFailed`` or ``WorkerKilled``.
+        That is its own ``UsageError``, ``ModelMistake``, ``GaveUp`` or ``InternalError``, else ``WorkerFailed`` or
+        ``WorkerKilled``.
         """
         while not self.is_finished and self._has_message():
             message = self._channel.receive()
@@ -348,6 +349,8 @@ def _problem_of(name: str, work: Work, channel: Channel) -> Exception | None:
         work(channel)
     except (UsageError, ModelMistake, GaveUp) as problem:
         return _portable(problem)
+    except InternalError as bug:
+        return bug if isinstance(bug, WorkerFailed) else InternalError(str(bug))
     except MemoryError:
         return OutOfMemory(f"{name} ran out of memory")
     except SystemExit:

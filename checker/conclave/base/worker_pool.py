@@ -10,7 +10,7 @@ from typing import Generic, TypeVar
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import GaveUp, check_deadlines
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import ConclaveError, InternalError
 from conclave.base.worker import Worker, WorkerKilled, wait_for_message
 
 R = TypeVar("R")
@@ -96,7 +96,7 @@ class WorkerPool(Generic[R]):
                 else:
                     self._results[index] = message
                     index = None
-        except (GaveUp, ConclaveError) as problem:
+        except (GaveUp, ConclaveError, InternalError) as problem:
             if index is not None:
                 self._problems[index] = problem
                 with suppress(OSError):  # the others go on without a replacement

@@ -21,7 +21,7 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.deadline import handle_sigterm
-from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.errors import ConclaveError, InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.version import VERSION
 from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE, showing_turns
@@ -148,13 +148,12 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
 
         print(f"conclave: {printable(str(mistake))}", file=sys.stderr)
         return EXIT_USAGE
-    except ConclaveError as bug:
-        print(f"conclave: a bug in Conclave, not in your model: {bug}", file=sys.stderr)
-        return EXIT_BUG
+    except (ConclaveError, InternalError) as bug:
+        return _report_bug(str(bug))
     except (KeyboardInterrupt, RuntimeError) as problem:
         # Python wraps a Ctrl-C during the creation of a class in a RuntimeError.
         if not isinstance(problem, KeyboardInterrupt) and not isinstance(problem.__cause__, KeyboardInterrupt):
-            raise
+            return _report_crash()
         on_finished()
         print("conclave: interrupted", file=sys.stderr)
         return EXIT_FAILED
@@ -164,6 +163,19 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
     except OSError as problem:
         print(f"conclave: {_describe_os_error(problem)}", file=sys.stderr)
         return EXIT_USAGE
+    except Exception:  # Python's own exit status, 1, would pass for a violation
+        return _report_crash()
+
+
+def _report_crash() -> int:
+    import traceback
+
+    return _report_bug(f"please report it\n{traceback.format_exc().rstrip()}")
+
+
+def _report_bug(description: str) -> int:
+    print(f"conclave: a bug in Conclave, not in your model: {description}", file=sys.stderr)
+    return EXIT_BUG
 
 
 def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:

@@ -10,7 +10,7 @@ import pytest
 
 from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import InternalError
 from conclave.checking.adapters.auto import engine as auto
 from conclave.checking.adapters.auto import portfolio, worker
 from conclave.checking.adapters.auto.portfolio import Portfolio
@@ -198,7 +198,7 @@ def test_the_two_may_not_contradict_each_other(
     model: type[Model], outcome: Outcome, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bmc_says(monkeypatch, outcome)
-    with pytest.raises(ConclaveError, match="explorer and bmc contradict each other about uniqueness"):
+    with pytest.raises(InternalError, match="explorer and bmc contradict each other about uniqueness"):
         run_engine(Request(model(n=2), memory=MUCH), "auto")
 
 

@@ -62,8 +62,10 @@ class Scout(Generic[Errand, Report]):
         if self._worker is None or self._report is not None:
             return True
 
+        from conclave.base.worker import WorkerFailed
+
         self.set_paused(False)
-        with suppress(GaveUp, ConclaveError):  # the look meets the same problem in its own work, and reports it
+        with suppress(GaveUp, ConclaveError, WorkerFailed):  # the look repeats the work, and meets the same exception
             self._report = next(self._worker.messages(), None)
         return self._report is not None or self._worker.is_finished
 

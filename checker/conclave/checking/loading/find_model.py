@@ -20,7 +20,7 @@ from types import ModuleType
 from typing import Any
 
 from conclave.base.deadline import GaveUp
-from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
+from conclave.base.errors import ConclaveError, InternalError, ModelMistake, Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.base.sent_files import local_path
 from conclave.checking.loading.sibling_modules import (
@@ -216,7 +216,7 @@ def _load(path: Path) -> ModuleType:
             resolve_lazy_imports(known)
     except BaseException as problem:
         del sys.modules[name]
-        if isinstance(problem, Exception | SystemExit) and not isinstance(problem, GaveUp):
+        if isinstance(problem, Exception | SystemExit) and not isinstance(problem, GaveUp | InternalError):
             raise explain_load_error(path, problem) from None
         raise
 

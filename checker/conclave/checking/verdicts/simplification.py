@@ -257,7 +257,7 @@ def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formu
 
 def _violates(prop: Property, trace: Trace) -> bool:
     check_deadlines()
-    with suppress(ConclaveError):
+    with suppress(ConclaveError, ReplayError):
         return not holds_at_end(prop, trace)
     return False
 

@@ -16,7 +16,7 @@ from contextlib import suppress
 from types import FrameType
 from typing import Any, NamedTuple
 
-from conclave.base.errors import Beyond, ConclaveError, ModelFault, Position
+from conclave.base.errors import Beyond, InternalError, ModelFault, Position
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -35,7 +35,7 @@ from conclave.semantics.transitions.system import CellState, Predicate, Transiti
 _MAX_STATE_CHARACTERS = 600
 
 
-class AuditError(ConclaveError):
+class AuditError(InternalError):
     """The compiled model differs from the model's own Python in a reachable state."""
 
 

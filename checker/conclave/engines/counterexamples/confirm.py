@@ -208,7 +208,7 @@ def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     number = len(prefix) if len(prefix) <= MAX_SHRINK_STEPS else 0
     while number:
         rest = [step.step for step in prefix if step.number != number]
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             prefix = shortest_bad_prefix(replay(prefix.model, prefix.initial, rest), formula)
         number = min(number - 1, len(prefix))
     return prefix

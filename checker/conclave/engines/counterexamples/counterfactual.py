@@ -255,14 +255,14 @@ class Counterfactual:
         """Return whether each of the interventions provably prevents the violation."""
         if self._blames_needless_fault(interventions):
             return False
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             return bool(interventions) and all(self._satisfies(self.replay_with(i)) for i in interventions)
         return False
 
     def can_recover_after(self, number: int) -> bool:
         """Return whether the formula can still be satisfied after step ``number``."""
         state = self.trace.states[number]
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             assert isinstance(self.prop, Formula)
             return self._continuations.can_reach(self._normalize(state), _sufficient_goals(self.prop))
         return False
@@ -270,7 +270,7 @@ class Counterfactual:
     def holds_without(self, step: Step) -> bool:
         """Return whether the LTL formula holds on every fair run that avoids ``step`` from the start of the loop on."""
         assert self.trace.loop_start is not None and isinstance(self.prop, Formula)
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             return self._continuations.always_satisfy(self._prefix(self.trace.loop_start), self.prop, excluded=step)
         return False
 
@@ -278,7 +278,7 @@ class Counterfactual:
         """Return whether, after each of the interventions, some continuation provably satisfies the property."""
         if self._blames_needless_fault(interventions):
             return False
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             return all(self._can_hold(self._normalized_run(self.replay_with(i))) for i in interventions)
         return False
 
@@ -289,7 +289,7 @@ class Counterfactual:
         """Return the number of the step that makes the violation inevitable, if one is found."""
         if self.is_invariant:  # that is the last step, which the reader sees
             return None
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             for number in range(len(self.trace), 0, -1):
                 if self._can_hold(self._prefix(number - 1)):
                     return number if self._continuations.always_fail(self._prefix(number), self.prop) else None
@@ -316,7 +316,7 @@ class Counterfactual:
         if not isinstance(self.prop, Property) or self.trace.loop_start is not None:
             return False
         kept = [step.step for step in self.trace if step.number not in omitted]
-        with suppress(ConclaveError):
+        with suppress(ConclaveError, ReplayError):
             return not holds_at_end(self.prop, replay(self.trace.model, self.trace.initial, kept))
         return False
 

@@ -14,7 +14,7 @@ from enum import Enum
 from itertools import pairwise
 from typing import TYPE_CHECKING, Protocol
 
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import InternalError
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from conclave.engines.search.memory.memory_search import MemorySearch
 
 
-class NoConcreteRun(ConclaveError):
+class NoConcreteRun(InternalError):
     """A path of representatives cannot be lifted. With eager steps that is no bug: where they end may depend on their
     order, and so on the names of the nodes, if they form a cycle or one is a model error.
     """

@@ -6,7 +6,7 @@ from itertools import islice
 from random import Random
 from typing import Any
 
-from conclave.base.errors import Beyond, ConclaveError, Disabled
+from conclave.base.errors import Beyond, Disabled, InternalError
 from conclave.language.data.counters import normal_form
 from conclave.language.model import Model, State
 from conclave.language.rules import Timing
@@ -156,7 +156,7 @@ class StateTable:
             steps = list(islice(plain.steps(state), 10 * _AUDITED_STEPS))
             for step in random.sample(steps, min(_AUDITED_STEPS // 3, len(steps))):
                 if type(plain.obstacle(state, step)) is not Disabled and step not in self._live[state]:
-                    raise ConclaveError(f"the interpreter has skipped {step}, which is enabled")
+                    raise InternalError(f"the interpreter has skipped {step}, which is enabled")
 
     def evaluate(self, predicate: Callable[[Any], Any], source: Any) -> tuple[list[bool | None], set[core.Node]]:
         """Return a predicate's value in each state, None for a model error, and the code that it has run.

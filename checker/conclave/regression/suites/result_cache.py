@@ -30,6 +30,7 @@ from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import UNTIL, Configuration
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.traces.replay import ReplayError
 
 MAX_CACHE_BYTES = 64 << 20
 """Beyond this size, the least recently used entries are evicted."""
@@ -144,7 +145,7 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
         cached = from_bytes(data, lambda: bound_model(configuration))
         assert cached.run is not None
         checked = judge(configuration, cached.run, options)
-    except ConclaveError:  # such as an invalid expectation, which the real check reports
+    except (ConclaveError, ReplayError):  # an invalid expectation or a stale run: the real check decides
         return None
 
     # Eviction goes by the time of modification, so a hit renews it.

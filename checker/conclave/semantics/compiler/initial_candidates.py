@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import ConclaveError, ModelMistake
+from conclave.base.errors import InternalError, ModelMistake
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.initial_values import InitialKind, InitialValues
@@ -180,7 +180,7 @@ class _Tree:
             self._audits_left -= 1
             (state,) = self.states(dropped[None])
             if self._model.is_initial(state):
-                raise ConclaveError(f"the compiled initial conditions reject {state}, which Python accepts")
+                raise InternalError(f"the compiled initial conditions reject {state}, which Python accepts")
 
     def columns(self, leaves: Rows) -> dict[int, Column]:
         """Return the values of the cells that a choice sets."""

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import InternalError
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.covering import covers
@@ -13,7 +13,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 def merge(result: Run, others: Sequence[Verdict]) -> Run:
     """Return the result of a search, with the best of the other verdicts for each property that it has left open.
 
-    The order of ``others`` changes nothing. Raise ``ConclaveError`` if two answers contradict each other.
+    The order of ``others`` changes nothing. Raise ``InternalError`` if two answers contradict each other.
     """
     answers = [_file_model_error(verdict) for verdict in others if covers(verdict)]
     if any(verdict.outcome is Outcome.MODEL_ERROR for verdict in (*result.verdicts, *answers)):
@@ -21,7 +21,7 @@ def merge(result: Run, others: Sequence[Verdict]) -> Run:
         answers = [verdict for verdict in answers if verdict.trace is not None]
 
     for name, first, second in contradictions(result, answers):
-        raise ConclaveError(f"{first.engine} and {second.engine} contradict each other about {name}")
+        raise InternalError(f"{first.engine} and {second.engine} contradict each other about {name}")
 
     def best(own: Verdict) -> Verdict:
         if own.is_final:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import InternalError
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
@@ -14,8 +14,11 @@ from conclave.semantics.interpreter.interpreter import Interpreter, Message, Ste
 from conclave.semantics.traces.trace import Change, Trace, TraceStep, changes_between
 
 
-class ReplayError(ConclaveError):
-    """An engine reported a run that the model does not have. This is a bug in Conclave, never a verdict."""
+class ReplayError(InternalError):
+    """An engine reported a run that the model does not have. This is a bug in Conclave, never a verdict.
+
+    Catch it only around the replay of a run that is a guess, never around a search.
+    """
 
 
 def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int | None = None) -> Trace:

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.errors import ConclaveError, InternalError, UsageError
 from conclave.language.classes.bound_rules import Rule, RuleAction
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.data.types import Plain
@@ -95,7 +95,7 @@ class Lockstep:
         setup.visible.load(before)
         try:
             self._step_system(setup.rules[edge.step.rule], outcome.step)
-        except ConclaveError:
+        except (ConclaveError, InternalError):
             raise
         except Exception as error:
             text = error if isinstance(error, CallTimeout) else f"raises {error!r}"

@@ -19,10 +19,10 @@ from functools import cache
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
-from conclave.base.worker import WorkerFailed, wait_for_message
+from conclave.base.worker import wait_for_message
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.requests.progress import Progress
@@ -159,7 +159,7 @@ class RunThenProve:
             )
 
         problem = self._runs.problem
-        if isinstance(problem, WorkerFailed):
+        if isinstance(problem, InternalError):
             raise problem
         self._confirm_findings(unless=(verdict.property for verdict in result.verdicts if _is_short(verdict)))
         if isinstance(problem, ModelMistake) and _is_stuck(result) and not self._verdicts.found:
@@ -211,7 +211,7 @@ class RunThenProve:
             self._give_turns()
 
     def _is_search_needless(self) -> bool:
-        if isinstance(self._runs.problem, WorkerFailed):
+        if isinstance(self._runs.problem, InternalError):
             return True
 
         chosen = self._request.selection

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
-from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
@@ -97,10 +97,10 @@ class Portfolio:
         self._reported: set[str] = set()
         self._patience = PATIENCE_SECONDS if request.deadline.seconds is None else math.inf
         self._stop: Stop | None = None
-        self._bug: ConclaveError | None = None
+        self._bug: InternalError | None = None
 
     def check(self, search: Callable[[Request], Run]) -> Run:
-        """Raise ``ConclaveError`` if an engine fails, or two contradict each other."""
+        """Raise ``InternalError`` if an engine fails, or two contradict each other."""
         self._scheduler.give_turns([self._race.explorer])
         try:
             result = self._search(search)
@@ -265,7 +265,7 @@ class Portfolio:
             self._retire(entrant, "it cannot check this model")
         except GaveUp as problem:
             self._retire(entrant, str(problem))
-        except ConclaveError as bug:  # raised here, it might be taken for an error of the explorer's
+        except InternalError as bug:  # raised here, it might be taken for an error of the explorer's
             self._bug = bug
         else:
             if worker.is_finished:

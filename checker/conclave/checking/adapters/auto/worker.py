@@ -31,7 +31,7 @@ class Answer:
     data: bytes
 
     def verdict(self, model: Model) -> Verdict:
-        """Raise ``ConclaveError`` if the run is none of the model. A copy replays it, since the explorer is at work."""
+        """Raise ``InternalError`` if the run is none of the model. A copy replays it, since the explorer is at work."""
         return cast(Verdict, from_bytes(self.data, lambda: resized(model, {})))
 
 

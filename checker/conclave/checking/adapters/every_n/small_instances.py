@@ -66,7 +66,6 @@ class SmallInstances:
         return verdict is not None and verdict.outcome is Outcome.HOLDS
 
     def _search(self, n: int, names: Sequence[str]) -> list[Verdict]:
-        from conclave.engines.audit.discrepancy import AuditError
 
         model = self._request.model
         known = self._verdicts[n]
@@ -75,8 +74,6 @@ class SmallInstances:
                 small = type(model)(**{**model.parameters, "n": n})
                 verdicts = search_instance(self._request, small, new, looks_beyond=not self._request.is_bounded)
                 known |= {verdict.property: verdict for verdict in verdicts}
-            except AuditError:
-                raise
             except ConclaveError:  # the model may reject this number of nodes
                 pass
         return [known[name] for name in names if name in known]
@@ -119,7 +116,6 @@ def search_instance(request: Request, small: Model, names: Sequence[str], looks_
 
 def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, int]:
     """Map each property that a small instance violates to the smallest such number of nodes."""
-    from conclave.engines.audit.discrepancy import AuditError
 
     smallest: dict[str, int] = {}
     for n in sizes:
@@ -127,8 +123,6 @@ def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = 
             small = type(model)(**{**model.parameters, "n": n})
             for name in _violated(small, names):
                 smallest.setdefault(name, n)
-        except AuditError:
-            raise
         except ConclaveError:  # the model may reject this number of nodes
             continue
     return smallest

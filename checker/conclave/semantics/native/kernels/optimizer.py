@@ -11,8 +11,7 @@ from pathlib import Path
 
 from conclave.base.cache import cache_locations, read_cached
 from conclave.base.deadline import GaveUp
-from conclave.base.errors import ConclaveError
-from conclave.base.worker import FreshWorker, Work
+from conclave.base.worker import FreshWorker, Work, WorkerFailed
 
 
 class BackgroundOptimizer:
@@ -56,7 +55,7 @@ class BackgroundOptimizer:
             self._worker = None
         if self._worker is None:
             return False
-        with suppress(GaveUp, ConclaveError):  # the fallback runs into the same error, if there is one
+        with suppress(GaveUp, WorkerFailed):  # the fallback runs into the same error, if there is one
             next(self._worker.messages(), None)
         return self._worker.is_finished
 

@@ -12,7 +12,7 @@ from functools import partial
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, GaveUp, without_deadlines
-from conclave.base.errors import ConclaveError
+from conclave.base.errors import ConclaveError, InternalError
 from conclave.base.scheduler import Task
 from conclave.base.worker import Worker
 from conclave.semantics.requests.request import Request
@@ -59,7 +59,7 @@ class RunsBeside(Task):
                 else:
                     self.tally, leaderless = message
                     self.leaderless = leaderless or self.leaderless
-        except (ConclaveError, GaveUp) as problem:  # raised here, it would pass for one of the search
+        except (ConclaveError, GaveUp, InternalError) as problem:  # raised here, it would pass for one of the search
             self.problem = problem
 
 
