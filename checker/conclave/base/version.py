@@ -1,3 +1,3 @@
 """The version of Conclave. The package metadata, ``--version`` and stored files take it from here."""
 
-VERSION = "0.8.0"
+VERSION = "0.9.0"

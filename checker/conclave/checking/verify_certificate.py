@@ -18,7 +18,7 @@ from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
-from conclave.checking.timing.assumptions import timing_limits
+from conclave.checking.timing.assumptions import timing_assumptions
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
 from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
@@ -44,6 +44,7 @@ from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import timing_limits
 from conclave.semantics.results.covering import find_gap
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
@@ -136,7 +137,8 @@ def _timing_limits(request: Request) -> tuple[Limit, ...]:
     budget = budget_of(request.model)
     if budget is None or not is_timed(request.model):
         return ()
-    return timing_limits(request.model, budget, any(not is_ctl(formula) for _, formula in request.selection.temporal))
+    is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
+    return timing_limits(timing_assumptions(request.model, budget, is_linear))
 
 
 def _locate_model(name: str, certificate: Path) -> str:

@@ -106,6 +106,9 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             "limits": [{"kind": limit.kind.value, "text": limit.text} for limit in verdict.limits],
             "confirmed": verdict.extent.is_confirmed,
         },
+        "assumptions": [
+            {"kind": one.kind.value, "subject": one.subject, "text": str(one)} for one in verdict.assumptions
+        ],
         "trace": None if verdict.trace is None else verdict.trace.names,
     }
 

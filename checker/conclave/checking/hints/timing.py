@@ -16,7 +16,8 @@ from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import bound_timers
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
@@ -30,8 +31,9 @@ def with_timing_notes(result: Run) -> Run:
     if not Traits.of(model).has_editable_rules:
         return result
 
-    if any(verdict.outcome is Outcome.HOLDS and not verdict.has_witness for verdict in result.verdicts):
-        result = result.assuming([line for line in _assumed_away(model) if line not in result.assumptions])
+    if any(verdict.is_proof for verdict in result.verdicts):
+        assumptions = list(_assumed_away(model))
+        result = result.with_assumptions(lambda _: assumptions)
     remedies = (remedy_for_loop(verdict.trace) for verdict in result.with_traces if verdict.trace is not None)
     remedy = next(filter(None, remedies), "")
     if remedy and remedy not in result.notes:
@@ -43,7 +45,7 @@ def is_users(rule: Rule) -> bool:
     return rule.function is not None and not rule.function.__module__.startswith("conclave.")
 
 
-def _assumed_away(model: Model) -> Iterator[str]:
+def _assumed_away(model: Model) -> Iterator[Assumption]:
     own = [rule for rule in model.rules if is_users(rule) and rule.name == rule.method]
     watching = [rule for rule in own if rule.kind is not RuleKind.FAULT and guard_reads_network(model, rule)]
     if watching:
@@ -51,12 +53,14 @@ def _assumed_away(model: Model) -> Iterator[str]:
         line = f"the guard of {names} reads the network, as no node can, and the runs that it removes are not checked"
         if any(rule.kind is RuleKind.RULE and rule.expiry is None for rule in watching):
             line += "; for a timeout, write @timeout in place of that guard"
-        yield line
+        yield from (Assumption(AssumptionKind.READS_NETWORK, rule.name, text=line) for rule in watching)
 
     urgent = [rule.name for rule in own if rule.timing is Timing.PROMPT]
     if urgent and bound_timers(model) and not model.parameters.get("pauses"):
         line = f"no time passes while {join_with_or(urgent)} is enabled (prompt=True), so late steps are not checked"
-        yield f"{line}; pauses=1 makes a node late" if isinstance(model, Clocks) else line
+        if isinstance(model, Clocks):
+            line += "; pauses=1 makes a node late"
+        yield from (Assumption(AssumptionKind.PROMPT, name, text=line) for name in urgent)
 
 
 def guard_reads_network(model: Model, rule: Rule) -> bool:

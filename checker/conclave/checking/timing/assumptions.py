@@ -1,7 +1,6 @@
 """Names the timing that each *holds* of a model with timeouts assumes."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.language.classes.bound_rules import Expiry
@@ -12,9 +11,9 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; leave early_timeouts=0 out to drop that"
@@ -27,50 +26,43 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
     assert budget is not None
     linear = {prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)}
 
-    def limited(verdict: Verdict) -> Verdict:
-        limits = timing_limits(model, covered.get(verdict.property, budget), verdict.property in linear)
-        return replace(verdict, extent=replace(verdict.extent, limits=(*verdict.limits, *limits)))
+    def assumptions_of(verdict: Verdict) -> Iterator[Assumption]:
+        if _rests_on_timing(verdict):
+            yield from timing_assumptions(model, covered.get(verdict.property, budget), verdict.property in linear)
 
-    timed = [verdict.property for verdict in result.verdicts if _rests_on_timing(verdict)]
-    result = replace(result, verdicts=tuple(limited(v) if v.property in timed else v for v in result.verdicts))
-
-    assumptions = []
-    if timed and budget == 0:
-        assumptions.append(RELIES_ON_TIMING)
-    if linear.intersection(timed):
-        assumptions += _assumptions_on_ties(model)
-    return result.assuming(assumptions)
+    return result.with_assumptions(assumptions_of)
 
 
-def timing_limits(model: Model, checked: int, is_linear: bool) -> tuple[Limit, ...]:
-    """Return what a proof with ``checked`` early timeouts leaves out. ``is_linear``: it is about an LTL formula."""
-    conditions = []
+def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
+    """Yield what a proof with ``checked`` early timeouts assumes. ``is_linear``: it is about an LTL formula."""
+    early = AssumptionKind.EARLY_TIMEOUTS
     if checked == 0:
-        conditions.append("no early timeout")
-    elif checked != UNLIMITED and has_unstated_budget(model):  # the user has not chosen this bound
-        conditions.append(f"at most {plural(checked, 'early timeout')}")
-    elif checked == UNLIMITED and is_linear:
-        conditions.append("finitely many early timeouts")
-    if is_linear and _random_timeouts(model):
-        conditions.append("finitely many ties")
-    if not conditions:
-        return ()
-    text = f"runs with {join_with_and(conditions)}"
-    return (Limit(LimitKind.TIMING, text, budget=None if checked == UNLIMITED else checked),)
+        yield Assumption(early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout")
+    elif checked != UNLIMITED:
+        # A bound that the user has chosen is shown with the other faults.
+        condition = f"at most {plural(checked, 'early timeout')}" if has_unstated_budget(model) else ""
+        yield Assumption(early, covered=checked, condition=condition)
+    elif is_linear:
+        yield Assumption(early, condition="finitely many early timeouts")
+    if is_linear:
+        yield from _assumptions_on_ties(model)
 
 
 def _random_timeouts(model: Model) -> list[str]:
     return [rule.method for rule in model.rules if rule.expiry is Expiry.TOGETHER and rule.kind is RuleKind.FAULT]
 
 
-def _assumptions_on_ties(model: Model) -> Iterator[str]:
+def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
     if random := _random_timeouts(model):
-        yield f"{join_with_and(random)} expires together with others only finitely often (random=True)"
+        text = f"{join_with_and(random)} expires together with others only finitely often (random=True)"
+        for name in random:
+            yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
 
     timeouts = [rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and rule.parameters]
     if timeouts and DUE not in model.variables:
         names = join_with_or([rule.name for rule in timeouts])
-        yield f"no two steps of {names} expire together; name the type of the processes Node to allow such ties"
+        text = f"no two steps of {names} expire together; name the type of the processes Node to allow such ties"
+        yield from (Assumption(AssumptionKind.NO_TIES, rule.name, text=text) for rule in timeouts)
 
 
 def notes_on_first_budget(result: Run) -> Iterator[str]:
@@ -90,4 +82,4 @@ def notes_on_first_budget(result: Run) -> Iterator[str]:
 
 
 def _rests_on_timing(verdict: Verdict) -> bool:
-    return verdict.outcome is Outcome.HOLDS and not verdict.has_witness and verdict.extent.method is not Method.EVERY_N
+    return verdict.is_proof and verdict.extent.method is not Method.EVERY_N

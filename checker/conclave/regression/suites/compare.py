@@ -18,9 +18,9 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.dead_rules import dead_rules, expects_live_rules
 from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, skipped_properties
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared, unchecked
-from conclave.regression.suites.limits import gained_limits
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
+from conclave.regression.suites.weaker_proofs import assumption_entries
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.contradictions import contradictions
@@ -143,9 +143,7 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
 def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
     """Compare all else that is expected of a verdict whose outcome is as expected."""
     name = verdict.property
-    if gained := gained_limits(configuration, result, verdict):
-        actual = f"a weaker one, which is limited to: {'; '.join(gained)}"
-        yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
+    yield from assumption_entries(configuration, result, verdict)
 
     # Recording leaves an empty reason for the user to fill in.
     if verdict.outcome is not Outcome.HOLDS and not is_unrefuted(verdict) and configuration.because.get(name) == "":

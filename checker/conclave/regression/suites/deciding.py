@@ -178,6 +178,7 @@ class _Decision:
             figures=None,
             rules=(),
             notes=tuple(note for result in results for note in result.notes),
+            assumptions=tuple(dict.fromkeys(line for result in results for line in result.assumptions)),
             left_out={name: reason for name, reason in self._left_out.items() if name not in names},
             warnings=sorted_warnings([*warnings_of(request.model), *(w for r in results for w in r.warnings)]),
         )

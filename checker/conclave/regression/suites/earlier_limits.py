@@ -1,4 +1,4 @@
-"""Reads the limits that version 0.7.0 recorded, which are the words of its reports."""
+"""Reads the limits of earlier versions. These stored fewer kinds, and 0.7.0 stored the words of its reports."""
 
 import ast
 import hashlib
@@ -8,9 +8,13 @@ from contextlib import suppress
 
 from conclave.language.model import Model
 from conclave.regression.suites.bound_definitions import BoundFinder, assigned
+from conclave.regression.suites.limits import as_assumption
+from conclave.regression.suites.suite import Configuration
 from conclave.semantics.frontend.source import FunctionSource
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Verdict
 
 _MAX_LENGTH = 40
 """Longer definitions were recorded as a digest."""
@@ -25,7 +29,29 @@ _FORMS = {
 }
 
 
-def present_form(text: str) -> str:
+def was_compared(assumption: Assumption, configuration: Configuration, recorded: Collection[str]) -> bool:
+    """Return whether the version that recorded a configuration would have noticed that an assumption is new."""
+    if configuration.is_recorded and not configuration.may_predate("0.9.0"):
+        return True
+    if assumption.kind is AssumptionKind.ALMOST_SURE:
+        return bool(configuration.properties)
+    if configuration.limits is None:
+        return False
+    if assumption.kind is AssumptionKind.EARLY_TIMEOUTS:
+        return bool(assumption.condition)
+    if assumption.kind is AssumptionKind.TIES_STOP:  # one limit stood for both ties and early timeouts
+        return not any(form.startswith(LimitKind.TIMING.value) for form in recorded)
+    return isinstance(assumption.kind, LimitKind)
+
+
+def in_present_form(recorded: Collection[str], verdict: Verdict, model: Model) -> list[str]:
+    """Translate the limits of 0.7.0. A bound of the verdict counts as recorded if that version would write it so."""
+    bounds = [limit for limit in verdict.limits if limit.kind is LimitKind.WITHIN]
+    same = [limit for limit in bounds if _has_earlier_form(model, limit.text, recorded)]
+    return [*map(_present_form, recorded), *(as_assumption(limit, model).stored for limit in same)]
+
+
+def _present_form(text: str) -> str:
     """Translate any limit but a ``within``."""
     for pattern, form in _FORMS.items():
         if match := re.fullmatch(pattern, text):
@@ -33,15 +59,11 @@ def present_form(text: str) -> str:
     return text
 
 
-def has_earlier_form(model: Model, condition: str, recorded: Collection[str], is_unchanged: bool) -> bool:
-    """Return whether a bound is as recorded. The record may lack what has changed, unless ``is_unchanged``."""
-    has_digest = any(text.startswith(f"{condition}, with definitions ") for text in recorded)
-    if not Traits.of(model).has_editable_rules:  # the definitions were those of Conclave's own rules
-        is_listed = has_digest or any(text.partition(", where ")[0] == condition for text in recorded)
-        return is_listed and (is_unchanged or condition != "is_within")
-    if _earlier_form(model, condition) in recorded:
-        return is_unchanged or _is_complete(model, condition)
-    return is_unchanged and has_digest  # it depends on the version of Python
+def _has_earlier_form(model: Model, condition: str, recorded: Collection[str]) -> bool:
+    if not any(re.match(rf"{re.escape(condition)}($|, where |, with definitions )", form) for form in recorded):
+        return False
+    # For actors and programs, the definitions were those of Conclave's own rules.
+    return not Traits.of(model).has_editable_rules or _earlier_form(model, condition) in recorded
 
 
 def _earlier_form(model: Model, condition: str) -> str:

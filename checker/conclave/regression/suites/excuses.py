@@ -13,7 +13,6 @@ from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.history import History, history_of
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
-from conclave.regression.suites.limits import gained_limits
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.subject import Traits
@@ -187,15 +186,6 @@ def _empty_proof(difference: _Difference) -> _Excuse | None:
     return None
 
 
-def _incomplete_limits(difference: _Difference) -> _Excuse | None:
-    verdict = difference.verdict
-    if verdict is None or difference.entry.topic is not Topic.LIMITS:
-        return None
-    if gained_limits(difference.configuration, difference.run, verdict, is_unchanged=True):
-        return None
-    return _Excuse("version 0.7.0 did not record all that a bound depends on")
-
-
 def _is_due_to_horizon(verdict: Verdict) -> bool:
     return bool(verdict.beyond) or verdict.cause is Cause.HORIZON
 
@@ -205,7 +195,6 @@ _CORRECTIONS: tuple[tuple[str, Callable[[_Difference], _Excuse | None]], ...] = 
     ("0.8.0", _recovery_after_every_fault),
     ("0.8.0", _cut_off_nodes),
     ("0.8.0", _empty_proof),
-    ("0.8.0", _incomplete_limits),
     ("0.8.0", _other_sizes),
     ("0.7.0", _false_alarm),
     ("0.7.0", _missed_vacuity),

@@ -31,9 +31,9 @@ from conclave.regression.suites.compare import (
 )
 from conclave.regression.suites.dead_rules import dead_rules
 from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
-from conclave.regression.suites.limits import is_almost_sure, limits_of
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
+from conclave.regression.suites.weaker_proofs import limits_entry
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
@@ -333,17 +333,15 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
 
 
 def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
-    """Record how the verdicts came about. For the explorer, the sizes say that."""
-    needs_limits = configuration.limits is not None or any(map(is_almost_sure, result.verdicts))
-    if configuration.engine == EXPLORER and not needs_limits:
-        return configuration
+    """Record how the verdicts came about."""
+    limits = limits_entry(configuration, result)
+    if configuration.engine == EXPLORER and configuration.limits is None:
+        return replace(configuration, limits=limits or None)
 
-    limits = {}
     decided_by = {}
     for verdict in result.verdicts:
         name = verdict.property
         is_answer = verdict.is_final or is_unrefuted(verdict)
-        limits[name] = limits_of(verdict, result.model) if is_answer else (configuration.limits or {}).get(name, [])
         if configuration.engine == AUTO and is_answer and verdict.engine != REPLAY:
             decided_by[name] = verdict.engine
         elif name in configuration.decided_by:
@@ -355,7 +353,7 @@ def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
         configuration,
         decided_by=decided_by,
         defaults=defaults_of(configuration, result.model),
-        limits={name: texts for name, texts in limits.items() if texts} if has_limits else None,
+        limits=limits if has_limits else None,
         options=simulation_options(configuration, result.model) if has_runs else configuration.options,
     )
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from conclave.base.errors import Position
 from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.regression.suites.ledger import Entry, Ledger, Status
+from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -45,7 +45,7 @@ class SuiteResult:
         """Warnings about the model, and about what passes although it is not as the suite says."""
         if self.run is None:
             return ()
-        return (*self.run.warnings, *self._excuses(), *self._unrecorded_failures())
+        return (*self.run.warnings, *self._excuses(), *self._unrecorded_failures(), *self._unrecorded_assumptions())
 
     def _excuses(self) -> list[ModelWarning]:
         by_excuse: dict[str, list[str]] = {}
@@ -67,6 +67,13 @@ class SuiteResult:
             for e in failing
             if e.excuse
         ]
+
+    def _unrecorded_assumptions(self) -> list[ModelWarning]:
+        config = self.configuration
+        texts = dict.fromkeys(e.actual for e in self.ledger.having(Status.UNRECORDED) if e.topic is Topic.LIMITS)
+        problem = f"an earlier version did not record all that the proofs rest on: {'; '.join(texts)}"
+        remedy = f"to guard that, record it: {config.record_command}"
+        return [ModelWarning("unrecorded", problem, remedy, config.position)] if texts else []
 
     @property
     def corrections(self) -> list[Correction]:

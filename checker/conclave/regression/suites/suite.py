@@ -18,13 +18,13 @@ A suite is a TOML file::
     seconds = 60                          # the time limit of an engine
     replay = ["bug.json"]                 # saved runs, which are tried before any search
     decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
-    limits = { uniqueness = ["…"] }       # what each proof leaves out; a further limit is a difference
+    limits = { uniqueness = ["…"] }       # what each proof assumes; a further entry is a difference
     defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
     states = 150                          # --record writes this and the other results
-    recorded_with = "0.8.0"               # the version under whose rules the results were recorded
+    recorded_with = "0.9.0"               # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
@@ -61,7 +61,7 @@ UNTIL = "until"
 NO_VIOLATION_FOUND = "no violation found"
 """The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
 
-RULES_VERSION = "0.8.0"
+RULES_VERSION = "0.9.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
 _TOP_KEYS = {"model", "configuration", "vacuous"}
@@ -104,7 +104,7 @@ class Configuration:
     replay: tuple[str, ...] = ()
     decided_by: dict[str, str] = field(default_factory=dict)
     limits: dict[str, list[str]] | None = None
-    """None if they were never recorded, and so are not compared."""
+    """The stored assumptions of each proof; None if the key is absent."""
     skipped: tuple[str, ...] = ()
     unrefuted: tuple[str, ...] = ()
     """The properties with the expectation ``NO_VIOLATION_FOUND``."""

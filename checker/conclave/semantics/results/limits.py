@@ -19,7 +19,7 @@ class LimitKind(Enum):
     DUPLICATES = "duplicates"
     """Runs that duplicate a message on a full link of a given capacity. That step is disabled, and no model error."""
     TIMING = "timing"
-    """Runs in which more timeouts expire early or together."""
+    """Runs that break the conditions of the verdict's assumptions. It only shows these (``assumptions.py``)."""
 
 
 @dataclass(frozen=True)
@@ -33,8 +33,6 @@ class Limit:
     kind: LimitKind
     text: str
     is_of_engine: bool = False
-    budget: int | None = None
-    """For a limit of timing, the number of early timeouts that is covered, unless that is unlimited."""
 
     @property
     def is_horizon(self) -> bool:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import builtins
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
@@ -27,10 +27,11 @@ from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
-from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method, describe_scope
 from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace
@@ -130,6 +131,8 @@ class Verdict:
     """The beginning of the reason for an unknown, if it says what live runs have shown before why there is no proof."""
     is_almost_sure: bool = False
     """Whether the property is claimed with probability 1, rather than of every fair run."""
+    assumptions: tuple[Assumption, ...] = ()
+    """What a proof takes for granted; see ``Run.with_assumptions``."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -150,7 +153,7 @@ class Verdict:
     @builtins.property
     def limit_qualifier(self) -> str:
         """The words that follow "holds" if runs are left out, such as " up to the horizon"."""
-        if self.outcome is not Outcome.HOLDS or self.has_witness:
+        if not self.is_proof:
             return ""
         text = " with probability 1" if self.is_almost_sure else ""
         if self.horizon:
@@ -173,6 +176,11 @@ class Verdict:
     def has_witness(self) -> bool:
         """Whether the trace is a witness that the property holds; see ``reachable``."""
         return self.outcome is Outcome.HOLDS and self.trace is not None
+
+    @builtins.property
+    def is_proof(self) -> bool:
+        """Whether the property holds by an argument about all runs, which alone can rest on assumptions."""
+        return self.outcome is Outcome.HOLDS and self.trace is None
 
     @builtins.property
     def is_final(self) -> bool:
@@ -200,6 +208,7 @@ class Verdict:
             why="",
             false_parts=(),
             overflow=None,
+            assumptions=(),
         )
         if keeps_trace:
             return unknown
@@ -215,6 +224,13 @@ class Verdict:
 
     def _repr_html_(self) -> str | None:
         return render_picture(self)
+
+
+def _assuming(proof: Verdict, further: Iterable[Assumption]) -> Verdict:
+    assumptions = tuple(dict.fromkeys([*proof.assumptions, *further]))
+    others = [limit for limit in proof.limits if limit.kind is not LimitKind.TIMING]
+    extent = replace(proof.extent, limits=(*others, *timing_limits(assumptions)))
+    return replace(proof, assumptions=assumptions, extent=extent)
 
 
 def with_preamble(unknown: Verdict, finding: str) -> Verdict:
@@ -417,7 +433,7 @@ class Run:
     unreached: tuple[UnreachedLines, ...] = ()
     """After a complete search, the lines of the model's rules that no reachable step executed."""
     assumptions: tuple[str, ...] = ()
-    """What the verdicts "holds" assume of actors or programs, one line each. The notes repeat them."""
+    """The texts of the verdicts' assumptions, each once. The notes repeat them."""
     outage: Outage | None = None
     """For programs, the longest time without a leader that live runs have met."""
     unchecked: tuple[str, ...] = ()
@@ -425,9 +441,20 @@ class Run:
     looked_beyond: frozenset[str] = frozenset()
     """The properties whose verdicts have been tested beyond the horizon already."""
 
+    def with_assumptions(self, assumptions_of: Callable[[Verdict], Iterable[Assumption]]) -> Run:
+        """Add assumptions to each proof, and have the reports show them."""
+        verdicts = tuple(_assuming(v, assumptions_of(v)) if v.is_proof else v for v in self.verdicts)
+        return replace(self, verdicts=verdicts)._stating(one.text for v in verdicts for one in v.assumptions)
+
     def assuming(self, assumptions: list[str]) -> Run:
-        notes = (*self.notes, *(f"assumed: {line}" for line in assumptions))
-        return replace(self, notes=notes, assumptions=(*self.assumptions, *assumptions))
+        """Add what the environment of actors or programs assumes, one line each."""
+        values = [Assumption(AssumptionKind.ENVIRONMENT, text=line) for line in assumptions]
+        return self._stating(assumptions).with_assumptions(lambda _: values)
+
+    def _stating(self, lines: Iterable[str]) -> Run:
+        new = [line for line in dict.fromkeys(lines) if line and line not in self.assumptions]
+        notes = (*self.notes, *(f"assumed: {line}" for line in new))
+        return replace(self, notes=notes, assumptions=(*self.assumptions, *new))
 
     @property
     def holds(self) -> bool:

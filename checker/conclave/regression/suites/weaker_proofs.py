@@ -1,0 +1,73 @@
+"""Holds the assumptions of a proof against those that its suite has recorded under ``limits``."""
+
+from collections.abc import Iterator
+
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.regression.suites.earlier_limits import in_present_form, was_compared
+from conclave.regression.suites.evidence import is_unrefuted
+from conclave.regression.suites.ledger import Entry, Status, Topic, compared
+from conclave.regression.suites.limits import assumptions_of
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Run, Verdict
+
+_ALL_PROOFS = "*"
+"""The key of the assumptions that all proofs of a configuration share."""
+
+
+def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[str]]:
+    """Return the table ``limits`` to record. The explorer's sizes show its bounds, but not its assumptions."""
+    with_limits = configuration.engine != EXPLORER
+    table = {}
+    for verdict in result.verdicts:
+        if verdict.is_proof:
+            table[verdict.property] = {
+                one.stored for one in _to_guard(configuration, verdict, result.model, with_limits)
+            }
+        elif not verdict.is_final and not is_unrefuted(verdict):
+            table[verdict.property] = {*_recorded(configuration, verdict)}
+
+    if len(table) > 1:
+        assumed = {one.stored for verdict in result.verdicts for one in verdict.assumptions}
+        shared = assumed.intersection(*table.values())
+        table = {_ALL_PROOFS: shared} | {name: forms - shared for name, forms in table.items()}
+    return {name: sorted(forms) for name, forms in table.items() if forms}
+
+
+def assumption_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
+    """A new assumption is a difference, unless the version that recorded the suite did not store its kind."""
+    name = verdict.property
+    recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model)
+    if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
+        recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
+
+    with_limits = configuration.limits is not None and not configuration.sizes
+    new = gained(_to_guard(configuration, verdict, result.model, with_limits), recorded)
+    if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
+        actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
+        yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
+    elif configuration.is_recorded and not configuration.is_shipped:
+        for one in new:
+            if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
+                yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
+
+
+def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with_limits: bool) -> list[Assumption]:
+    """The early timeouts that a configuration states are a part of its question."""
+    is_stated = "early_timeouts" in configuration.parameters and not has_unstated_budget(model)
+    assumptions = assumptions_of(verdict, model, with_limits)
+    return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
+
+
+def _recorded(configuration: Configuration, verdict: Verdict) -> list[str]:
+    table = configuration.limits or {}
+    return [*table.get(_ALL_PROOFS, ()), *table.get(verdict.property, ())]
+
+
+def _has_no_errors(result: Run) -> bool:
+    errors = [verdict for verdict in result.verdicts if verdict.property == NO_MODEL_ERROR.name]
+    return any(verdict.is_proof and not verdict.extent.excludes_errors for verdict in errors)

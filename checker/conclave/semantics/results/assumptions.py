@@ -1,0 +1,77 @@
+"""What a *holds* takes for granted: one value, which reports print, suites store, and ``gained`` compares.
+
+For a new kind, add a member to ``AssumptionKind``, and give its assumptions to ``Run.with_assumptions``.
+"""
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from enum import Enum
+
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.traces.trace_text import join_with_and
+
+
+class AssumptionKind(Enum):
+    """The values are those of suites and of ``--json``, so they never change."""
+
+    ALMOST_SURE = "probability 1"
+    EARLY_TIMEOUTS = "timing"
+    """At most ``covered`` timeouts expire early, or else finitely many."""
+    TIES_STOP = "ties stop"
+    NO_TIES = "no ties"
+    PROMPT = "prompt"
+    READS_NETWORK = "reads network"
+    ENVIRONMENT = "environment"
+    """Where the environment of actors or programs departs from a real one. Suites store its version instead."""
+
+
+@dataclass(frozen=True)
+class Assumption:
+    """One thing that a proof takes for granted. Only ``kind``, ``subject`` and ``covered`` are compared.
+
+    subject: what it is about, such as a rule. It has no ": ", and no line number, which any edit would change.
+    covered: for an assumption of degree, a number that is larger if more runs are checked. None is above all numbers.
+    text: a line after "assumed:". Assumptions with the same text share a line.
+    condition: words for the verdict's own line, after "holds in runs with".
+    """
+
+    kind: AssumptionKind | LimitKind
+    subject: str = ""
+    covered: int | None = None
+    text: str = ""
+    condition: str = ""
+
+    @property
+    def name(self) -> str:
+        return f"{self.kind.value} {self.subject}".rstrip()
+
+    @property
+    def stored(self) -> str:
+        """Such as "ties stop stand" or "timing 3". What follows a colon is for the reader."""
+        if self.kind is LimitKind.WITHIN:  # its subject is a digest
+            return f"{self.name}: {self.text}"
+        return self.name if self.covered is None else f"{self.name} {self.covered}"
+
+    def __str__(self) -> str:
+        if self.condition:
+            return f"runs with {self.condition}" + (f" ({self.subject})" if self.subject else "")
+        return self.text or self.stored
+
+
+def gained(assumptions: Iterable[Assumption], stored: Collection[str]) -> list[Assumption]:
+    """Return the assumptions that make a proof weaker than one with the ``stored`` ones."""
+    return [one for one in assumptions if not any(_follows_from(one, form) for form in stored)]
+
+
+def _follows_from(assumption: Assumption, stored: str) -> bool:
+    match = re.fullmatch(rf"{re.escape(assumption.name)}(?: ([0-9]{{1,18}}))?", stored.partition(": ")[0])
+    if match is None:
+        return False
+    return assumption.covered is None or (match[1] is not None and assumption.covered >= int(match[1]))
+
+
+def timing_limits(assumptions: Iterable[Assumption]) -> tuple[Limit, ...]:
+    """Return the limit that shows their conditions beside a verdict, if they have any."""
+    conditions = [*dict.fromkeys(one.condition for one in assumptions if one.condition)]
+    return (Limit(LimitKind.TIMING, f"runs with {join_with_and(conditions)}"),) if conditions else ()
