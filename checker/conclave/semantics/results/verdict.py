@@ -70,10 +70,14 @@ COST_KINDS = ("messages", "steps", "all messages", "all steps")
 
 
 class Stop(NamedTuple):
-    """Why an engine has no answer: the cause, and a sentence that also says how to continue."""
+    """Why an engine has no answer: the cause, and a sentence that also says how to continue.
+
+    since: the first version that withholds an answer for this reason. A suite that is older only warns of it.
+    """
 
     cause: Cause
     reason: str
+    since: str = ""
 
 
 @dataclass(frozen=True, repr=False)
@@ -133,6 +137,8 @@ class Verdict:
     """Whether the property is claimed with probability 1, rather than of every fair run."""
     assumptions: tuple[Assumption, ...] = ()
     """What a proof takes for granted; see ``Run.with_assumptions``."""
+    unknown_since: str = ""
+    """See ``Stop.since``."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -187,6 +193,10 @@ class Verdict:
         """Whether more time or memory would change nothing. An unknown with a trace is due to the horizon."""
         return self.outcome is not Outcome.UNKNOWN or (self.trace is not None and not self.is_hint)
 
+    @builtins.property
+    def lacked_resources(self) -> bool:
+        return self.cause in (Cause.TIME, Cause.MEMORY, Cause.DISK)
+
     def as_unknown(self, stop: Stop, *, keeps_trace: bool = True) -> Verdict:
         """Return this verdict as "unknown", for the reason in ``stop``.
 
@@ -200,6 +210,7 @@ class Verdict:
             outcome=Outcome.UNKNOWN,
             cause=stop.cause,
             reason=stop.reason,
+            unknown_since=stop.since,
             preamble="",
             vacuous=None,
             is_met_initially=False,
@@ -440,6 +451,10 @@ class Run:
     """The properties in ``left_out`` that were asked for."""
     looked_beyond: frozenset[str] = frozenset()
     """The properties whose verdicts have been tested beyond the horizon already."""
+    is_cut_short: bool = False
+    """Whether a search behind the verdicts ran out of time or memory, so that with more they might say more."""
+    has_no_live_leader: bool = False
+    """For programs, whether uniqueness is unknown and no node leads in any live run."""
 
     def with_assumptions(self, assumptions_of: Callable[[Verdict], Iterable[Assumption]]) -> Run:
         """Add assumptions to each proof, and have the reports show them."""
@@ -455,6 +470,11 @@ class Run:
         new = [line for line in dict.fromkeys(lines) if line and line not in self.assumptions]
         notes = (*self.notes, *(f"assumed: {line}" for line in new))
         return replace(self, notes=notes, assumptions=(*self.assumptions, *new))
+
+    @property
+    def lacked_resources(self) -> bool:
+        """Whether time, memory or disk space ended any part of the check."""
+        return self.is_cut_short or any(verdict.lacked_resources for verdict in self.verdicts)
 
     @property
     def holds(self) -> bool:
