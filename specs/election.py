@@ -27,13 +27,13 @@ from conclave.language.election import (
 )
 from conclave.language.formulas.formula import (
     AG,
-    EF,
     Formula,
     always,
     atom,
     eventually,
     eventually_always,
     implies,
+    reachable_without_faults,
     step,
 )
 from conclave.language.model import position_of
@@ -49,6 +49,8 @@ from conclave.language.properties import (
     when_stuck,
 )
 from conclave.language.rules import RuleKind
+
+Goal = Callable[..., bool]
 
 CAN_ELECT = atom("can elect")
 
@@ -181,46 +183,90 @@ def termination(m: Election) -> Formula | LeftOut:
 @temporal(
     otherwise=lambda m: describe_missing_recovery(m),
     told_by=lambda m: who_follows_whom(m),
-    witness=lambda m: leader_crashes(m) if m.crashes else CAN_ELECT,
-    lacking=lambda m: "no leader ever crashes" if m.crashes else "no leader can ever be elected",
+    witness=lambda m: occasion_to_recover(m),
+    lacking=lambda m: describe_missing_occasion(m),
 )
 def recovery(m: Election) -> Formula | LeftOut:
     """In every fair run in which faults stop, one live node eventually leads permanently, and the live nodes that can
-    hear it follow it (if leaders may take turns: a live node leads infinitely often).
+    hear it follow it and do not lead (if leaders may take turns: infinitely often, a live node leads alone).
 
     States in which no leader can be elected are excepted: after each of them it is the same leader. All faults are
     assumed to stop, wrong suspicions too. If nodes may crash and no leader ever does, the property holds vacuously.
+    So it does if no leader can be elected in any run that has lost one.
     """
     if takes_turns(m):
-        return after_last_fault(m, LEADS_AGAIN)
+        return recurs(m, one_leads_alone)
     goal, _ = goals_of_recovery(m)
-    lasting = [eventually_always(atom(goal, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
-    return after_last_fault(m, reduce(or_, lasting))
-
-
-LEADS_AGAIN = always(eventually(atom(elected))) | eventually_always(~CAN_ELECT)
+    return lasts_for_one_node(m, goal)
 
 
 def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
     """``recovery`` without naming a node. In a run that ends, the leader of the last state leads permanently."""
     if takes_turns(m):
-        return after_last_fault(m, LEADS_AGAIN)
+        return recovery(m)
     _, goal = goals_of_recovery(m)
+    return lasts(m, goal)
+
+
+def recurs(m: Election, goal: Goal) -> Formula | LeftOut:
+    return after_last_fault(m, always(eventually(atom(goal))) | eventually_always(~CAN_ELECT))
+
+
+def lasts(m: Election, goal: Goal) -> Formula | LeftOut:
     return after_last_fault(m, eventually_always(atom(goal) | ~CAN_ELECT))
 
 
-def goals_of_recovery(m: Election) -> tuple[Callable[..., bool], Callable[..., bool]]:
+def lasts_for_one_node(m: Election, goal: Goal) -> Formula | LeftOut:
+    lasting = [eventually_always(atom(goal, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
+    return after_last_fault(m, reduce(or_, lasting))
+
+
+def goals_of_recovery(m: Election) -> tuple[Goal, Goal]:
     """Return what has to last, as a predicate of one leader and as that of any."""
-    if not has_lasting_cuts(m):
-        return agreed_on, agreed
-    if leads_over_links(m):  # followers that merely remember a leader which they cannot hear are no majority
-        return established_on, established
-    return settled_on, settled
+    if has_lasting_cuts(m) and leads_over_links(m):
+        return established_alone, one_is_established_alone
+    return recovered_with, recovered
+
+
+def recovered(m: Election) -> bool:
+    return any(recovered_with(m, leader) for leader in m.Node)
+
+
+def recovered_with(m: Election, leader: int) -> bool:
+    """Node ``leader`` is live and leads, and the live nodes that can hear it follow it and do not lead."""
+    is_followed = settled_on(m, leader) if has_lasting_cuts(m) else agreed_on(m, leader)
+    return is_followed and has_no_rival(m, leader)
+
+
+def one_is_established_alone(m: Election) -> bool:
+    return any(established_alone(m, leader) for leader in m.Node)
+
+
+def established_alone(m: Election, leader: int) -> bool:
+    """Like ``recovered_with``, but followers that merely remember a leader which they cannot hear are no majority."""
+    return established_on(m, leader) and has_no_rival(m, leader)
+
+
+def one_leads_alone(m: Election) -> bool:
+    return any(leads(m, leader) and has_no_rival(m, leader) for leader in m.Node)
+
+
+def has_no_rival(m: Election, leader: int) -> bool:
+    """No other live node that can hear ``leader`` leads, in whatever term."""
+    return all(i == leader or not leads(m, i) or (has_lasting_cuts(m) and not can_hear(m, i, leader)) for i in m.Node)
+
+
+def occasion_to_recover(m: Election) -> Formula:
+    return leader_crashes(m) if m.crashes else CAN_ELECT
+
+
+def describe_missing_occasion(m: Election) -> str:
+    return "no leader ever crashes" if m.crashes else "no leader can ever be elected"
 
 
 def describe_missing_recovery(m: Election) -> str:
     if takes_turns(m):
-        return "no node leads again"
+        return "no node leads again without a rival"
     if has_lasting_cuts(m):
         return "no node permanently leads those that can hear it (a majority, if any node has one in reach)"
     return "the live nodes do not agree on one live leader permanently"
@@ -232,13 +278,16 @@ def describe_missing_recovery(m: Election) -> str:
 )
 def no_dead_end(m: Election) -> Formula:
     """From every reachable state in which a leader can be elected, a state is reachable in which all live nodes follow
-    one live leader.
+    one live leader, without a further fault.
 
-    The way there may include faults, if any are left; ``recovery`` does not rely on them. If ``termination`` fails and
-    this property holds, an election may go on forever, but agreement always stays reachable.
+    If ``termination`` fails and this property holds, an election may go on forever, but agreement always stays
+    reachable.
     """
-    goal = settled if excuses_cut_off_nodes(m) else agreed
-    return AG(implies(CAN_ELECT, EF(atom(goal))))
+    return AG(implies(CAN_ELECT, reachable_without_faults(form_of_agreement(m))))
+
+
+def form_of_agreement(m: Election) -> Goal:
+    return settled if excuses_cut_off_nodes(m) else agreed
 
 
 def provided_faults_stop(m: Election, claim: Formula) -> Formula | LeftOut:

@@ -11,6 +11,7 @@ from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, mark_valu
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.source_positions import mistake_here, position_of
 from conclave.language.model import Model
+from conclave.language.properties import SUPERSEDED
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., int])
@@ -48,6 +49,7 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = (), at
 
 def lemmas_for(model: Model, property_name: str, kind: str = LEMMA) -> list[str]:
     """Return the names of the lemmas that a proof of the property may use. ``kind`` may be ``END_LEMMA``."""
+    property_name = property_name.removesuffix(SUPERSEDED)
     targets = {property_name}
     if property_name == "recovery" and not has_dedicated_lemma(model, property_name):
         targets = {"termination", "agreement"}  # if all runs end, these two imply recovery

@@ -37,6 +37,9 @@ G = TypeVar("G", bound=Callable[..., Any])
 
 MAX_DEPTH = 1000
 
+SUPERSEDED = " (0.8)"
+"""Ends the name of a property of ``specs/superseded.py``."""
+
 NEGATION = "__conclave_negation__"
 """Attribute in which a generated goal stores its negation, since compiled code cannot call the checker's functions."""
 

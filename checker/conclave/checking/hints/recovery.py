@@ -8,7 +8,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.verdict import Outcome, Run
-from conclave.specs.election import elected
+from conclave.specs.election import one_leads_alone
 
 _RECOVERY = "recovery"
 _SUSPECT = "all live nodes follow a leader that is down; a guard can notice that with self.suspects(i, j)"
@@ -45,12 +45,12 @@ def recovery_notes(result: Run) -> Iterator[str]:
 
 
 def _leads_in_loop(result: Run) -> bool:
-    """A loop without any leader violates the weaker recovery, too."""
+    """A loop without a sole leader violates the weaker recovery, too."""
     trace = result.verdict(_RECOVERY).trace
     if trace is None or trace.loop_start is None:
         return False
     interpreter = Interpreter(trace.model)
-    return any(interpreter.evaluate(elected, step.before) for step in trace.steps[trace.loop_start :])
+    return any(interpreter.evaluate(one_leads_alone, step.before) for step in trace.steps[trace.loop_start :])
 
 
 def _ends_under_crashed_leader(result: Run) -> bool:

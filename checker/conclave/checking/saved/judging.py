@@ -5,7 +5,13 @@ from dataclasses import replace
 
 from conclave.base.errors import ModelFault
 from conclave.checking.verdicts import temporal
-from conclave.engines.counterexamples.confirm import Observer, premise_of, reachability_goal, shortest_bad_prefix
+from conclave.engines.counterexamples.confirm import (
+    Observer,
+    premise_of,
+    reachability_goal,
+    rules_toward_goal,
+    shortest_bad_prefix,
+)
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Implies, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
@@ -102,6 +108,7 @@ def _require_dead_end(trace: Trace, formula: Formula) -> None:
     if premise is not None and not observer.holds(premise, stack[0]):
         raise NoViolation(f"{premise} is false after them")
     seen = set(stack)
+    rules = {rule.name for rule in rules_toward_goal(trace.model, formula)}
     while stack:
         state = stack.pop()
         if observer.holds(goal, state):
@@ -109,6 +116,8 @@ def _require_dead_end(trace: Trace, formula: Formula) -> None:
         if len(seen) > _MAX_STATES or observer.interpreter.is_at_horizon(state):
             raise undecided
         for outcome in observer.interpreter.outcomes(state):
+            if outcome.step.rule not in rules:
+                continue
             if outcome.state is None:
                 raise undecided
             if outcome.state not in seen:

@@ -27,7 +27,7 @@ from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
 from conclave.engines.liveness.horizon.no_progress import NoProgressCandidates
-from conclave.engines.liveness.horizon.obligations import progress_obligations
+from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import (
     FALSE,
@@ -67,7 +67,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
 
     for obligation in progress_obligations(formula):
         candidates = NoProgressCandidates(runs, valuation, obligation, is_ctl(formula))
-        state = _HorizonProbe(runs, candidates, obligation.goals, is_ctl(formula)).find_uncleared()
+        state = _HorizonProbe(runs, candidates, obligation, is_ctl(formula)).find_uncleared()
         if state is None:
             continue
 
@@ -178,11 +178,12 @@ class _HorizonProbe:
     """Searches beyond the horizon for the goals of one obligation. ``any_rule``: also take unfair steps."""
 
     def __init__(
-        self, runs: RunGraph, candidates: NoProgressCandidates, goals: Sequence[Formula], any_rule: bool
+        self, runs: RunGraph, candidates: NoProgressCandidates, obligation: ProgressObligation, any_rule: bool
     ) -> None:
         self._runs = runs
         self._candidates = candidates
-        self._goals = goals
+        self._goals = obligation.goals
+        self._avoids_faults = obligation.avoids_faults
         self._any_rule = any_rule
         self._random = Random(0)
 
@@ -230,7 +231,8 @@ class _HorizonProbe:
         ends = self._candidates.horizon_states_from(state)
         normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
         fair = [rule for rule in normal if rule.is_fair]
-        rule_sets = (fair, normal, normal, wide.model.rules) if self._any_rule else (fair,)
+        allowed = normal if self._avoids_faults else wide.model.rules
+        rule_sets = (fair, normal, normal, allowed) if self._any_rule else (fair,)
 
         for steps, rules in zip(WALK_LENGTHS, cycle(rule_sets)):
             end = int(ends[self._random.randrange(ends.size)])

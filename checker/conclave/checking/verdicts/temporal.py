@@ -16,6 +16,7 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.timing.starvation import starved
+from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
 from conclave.engines.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,
@@ -46,6 +47,7 @@ from conclave.semantics.traces.starved_timeouts import none_starves
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.specs.election import recovery
 
 _STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
 """The result of the search for a starved timeout, which all properties of a graph share."""
@@ -96,7 +98,7 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
 
     verdict = replace(verdict, vacuous=result.vacuous)
     if verdict.vacuous is None:
-        verdict = _with_vacuity(runs, prop, formula, witness, verdict=verdict)
+        verdict = _with_vacuity(runs, prop, formula, verdict)
     if runs.sink is None:
         return verdict
 
@@ -139,18 +141,28 @@ def _decide_almost_surely(
     return TemporalResult(False, lasso=search.lasso())
 
 
-def _with_vacuity(
-    runs: RunGraph, prop: TemporalProperty, formula: Formula, witness: Formula | None, verdict: Verdict
-) -> Verdict:
+def _with_vacuity(runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
     """Add the reason to the verdict if the formula holds only vacuously."""
-    if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
-        reason = prop.hints.vacuity(runs.exploration.model)
-        return replace(verdict, vacuous=reason or f"no run has a moment with {witness}")
+    if reason := missing_occasion(runs, prop):
+        return replace(verdict, vacuous=reason)
 
     met = initially_met_goal(runs.graph, formula, valuation_of(runs, formula))
     if met is not None:
         return met_initially(verdict, met)
     return verdict
+
+
+def missing_occasion(runs: RunGraph, prop: TemporalProperty) -> str | None:
+    """Return why no run puts a property with a witness to the test, or None."""
+    witness = witness_of(runs, prop)
+    if witness is None:
+        return None
+    valuation = valuation_of(runs, witness)
+    if not runs.holds_somewhere(witness, valuation):
+        return prop.hints.vacuity(runs.exploration.model) or f"no run has a moment with {witness}"
+    if prop.function is recovery and is_always_excused(runs, witness, valuation):
+        return ALWAYS_EXCUSED
+    return None
 
 
 def witness_of(runs: RunGraph, prop: TemporalProperty) -> Formula | None:

@@ -29,11 +29,12 @@ from conclave.language.formulas.formula import (
     Not,
     Or,
     atoms_of,
+    avoids_faults,
     is_propositional,
     steps_of,
 )
 from conclave.language.model import Model, Rule, State
-from conclave.language.rules import Fairness, FairnessGroup
+from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.growth import closes_loop, map_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -247,10 +248,15 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
                     raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
 
-    _confirm_unreachable(observer, last, goal)
+    _confirm_unreachable(observer, last, goal, rules_toward_goal(trace.model, formula))
 
 
-def _confirm_unreachable(observer: Observer, start: State, goal: Formula) -> None:
+def rules_toward_goal(model: Model, formula: Formula) -> list[Rule]:
+    """Return the rules by which the ``reachability_goal`` of a formula may be reached."""
+    return [rule for rule in model.rules if rule.kind is not RuleKind.FAULT or not avoids_faults(formula)]
+
+
+def _confirm_unreachable(observer: Observer, start: State, goal: Formula, rules: list[Rule]) -> None:
     """Raise ``ReplayError`` if a limited search from ``start`` reaches the goal."""
     seen = {start}
     stack = [start]
@@ -258,8 +264,9 @@ def _confirm_unreachable(observer: Observer, start: State, goal: Formula) -> Non
         state = stack.pop()
         if observer.holds(goal, state):
             raise ReplayError(f"{goal} is said to be out of reach, but the interpreter reaches it")
-        for outcome in observer.interpreter.outcomes(state):
-            if outcome.state is not None and outcome.state not in seen:
+        for step in list(observer.interpreter.steps(state, rules)):
+            outcome = observer.interpreter.perform(state, step)
+            if outcome is not None and outcome.state is not None and outcome.state not in seen:
                 seen.add(outcome.state)
                 stack.append(outcome.state)
 

@@ -23,6 +23,9 @@ from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.graph.valuation import Valuation, evaluate_connectives
 from conclave.language.formulas.formula import And, CtlFormula, Formula
 
+ANY_FAULT = "any fault"
+"""The name under which a valuation has the labels of all faults."""
+
 MAX_SWEEPS = 12
 """Number of sweeps over all transitions after which transposing the graph is cheaper."""
 
@@ -48,6 +51,8 @@ class CtlChecker:
 
     def _evaluate(self, formula: CtlFormula) -> BoolArray:
         graph = self.graph
+        if formula.avoids_faults:
+            graph = graph.restricted(~self.valuation.steps[ANY_FAULT][graph.labels])
         match formula.path + formula.operator, [*map(self.states, formula.parts)]:
             case "EX", [p]:
                 return exists_next(graph, p)

@@ -23,6 +23,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
 from conclave.base.numerals import plural
+from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import TemporalResult, check
 from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
@@ -36,7 +37,16 @@ from conclave.engines.liveness.horizon.sink import CutTransitions, SinkGraph, fi
 from conclave.engines.search.exploration import Exploration
 from conclave.language.data.counters import counter_types
 from conclave.language.data.types import CounterType, FifoLeaf
-from conclave.language.formulas.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
+from conclave.language.formulas.formula import (
+    Always,
+    Atom,
+    Eventually,
+    Formula,
+    StepAtom,
+    avoids_faults,
+    is_ctl,
+    is_reachability_only,
+)
 from conclave.language.model import State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
@@ -177,6 +187,8 @@ class RunGraph:
         sink = self.sink
         atoms = valuation.atoms
         steps = valuation.steps
+        if avoids_faults(formula):
+            steps = {**steps, ANY_FAULT: self.labels.faults()}
         if sink is not None:  # The sink is the last state. No atom of the model holds in it.
             atoms = {name: np.append(values, False) for name, values in atoms.items()}
             atoms[IN_SINK.name] = np.arange(sink.graph.states) == sink.graph.states - 1

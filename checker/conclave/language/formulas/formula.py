@@ -205,21 +205,26 @@ class LeadsTo(LtlBinary):
 
 @dataclass(frozen=True)
 class CtlFormula(Formula):
-    """A CTL operator: the quantifier ``path`` is E or A, and ``operator`` is X, F, G or U."""
+    """A CTL operator: the quantifier ``path`` is E or A, and ``operator`` is X, F, G or U.
+
+    avoids_faults: whether the quantifier ranges only over the paths without a fault.
+    """
 
     path: str
     operator: str
     operands: tuple[Formula, ...]
+    avoids_faults: bool = False
 
     @property
     def parts(self) -> tuple[Formula, ...]:
         return self.operands
 
     def rebuild(self, *parts: Formula) -> Formula:
-        return CtlFormula(self.path, self.operator, parts)
+        return CtlFormula(self.path, self.operator, parts, self.avoids_faults)
 
     def __str__(self) -> str:
-        return f"{self.path}{self.operator}({', '.join(map(str, self.parts))})"
+        name = reachable_without_faults.__name__ if self.avoids_faults else self.path + self.operator
+        return f"{name}({', '.join(map(str, self.parts))})"
 
 
 TRUE = Constant(True)
@@ -407,6 +412,11 @@ def EF(p: FormulaLike) -> Formula:
     return CtlFormula("E", "F", (as_formula(p),))
 
 
+def reachable_without_faults(p: FormulaLike) -> Formula:
+    """A state with p is reachable by steps that are no faults."""
+    return CtlFormula("E", "F", (as_formula(p),), avoids_faults=True)
+
+
 def EG(p: FormulaLike) -> Formula:
     """p is true forever on some run."""
     return CtlFormula("E", "G", (as_formula(p),))
@@ -458,6 +468,10 @@ def is_reachability_only(formula: Formula) -> bool:
     """Return whether all CTL operators are EF, AG or EU, which self-loops cannot affect."""
     allowed = {("E", "F"), ("A", "G"), ("E", "U")}
     return all((part.path, part.operator) in allowed for part in formula.walk() if isinstance(part, CtlFormula))
+
+
+def avoids_faults(formula: Formula) -> bool:
+    return any(isinstance(part, CtlFormula) and part.avoids_faults for part in formula.walk())
 
 
 def is_propositional(formula: Formula) -> bool:

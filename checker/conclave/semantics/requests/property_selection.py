@@ -20,6 +20,7 @@ from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
     inapplicable_properties,
     normalize_property_name,
+    superseded_properties,
     unclaimed_properties,
 )
 from conclave.semantics.results.model_properties import (
@@ -65,6 +66,7 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     states += step_and_reachability_properties(model)
     if names:
         states += disambiguate(model, lemmas_of(model))
+        temporal += [prop for prop in superseded_properties(type(model)).values() if prop.name in names]
 
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     selected, left_out = _select_names(model, valid, names)

@@ -8,7 +8,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.election import AllBut, AlmostSure, Election
 from conclave.language.model import Model, did_you_mean
-from conclave.language.properties import Property, TemporalProperty, properties_in, temporal_in
+from conclave.language.properties import SUPERSEDED, Property, TemporalProperty, properties_in, temporal_in
 
 MAY_BE_ALMOST_SURE = ("termination", "recovery")
 """The properties that a model may claim with probability 1."""
@@ -23,6 +23,20 @@ def election_properties(cls: type[Model]) -> tuple[list[Property], list[Temporal
     weakened = almost_sure_claims(cls)
     temporal = [replace(prop, is_almost_sure=prop.name in weakened) for prop in temporal_in(election)]
     return properties_in(election), temporal
+
+
+def superseded_properties(cls: type[Model]) -> dict[str, TemporalProperty]:
+    """Map the name of each applicable standard property that has a weaker form in version 0.8 to that form."""
+    if not issubclass(cls, Election):
+        return {}
+    from conclave.specs import superseded
+
+    weakened = almost_sure_claims(cls)
+    return {
+        prop.name: replace(prop, name=prop.name + SUPERSEDED, is_almost_sure=prop.name in weakened)
+        for prop in temporal_in(superseded)
+        if prop.name not in inapplicable_properties(cls)
+    }
 
 
 def almost_sure_claims(cls: type[Election]) -> list[str]:

@@ -2,7 +2,8 @@
 
 If that graph has no cycle, or none that a fair run could follow (``endless_runs.py``), each run ends in a stored state.
 These states decide an LTL formula such as "eventually always p". So do the states of ``steady_states.py``, if a run
-goes on with timeouts. For ``AG (p -> EF q)``, every state reaches a stored one, in which p is still true.
+goes on with timeouts. For ``AG (p -> EF q)``, every state reaches a stored one without a fault, and p is still true
+there.
 """
 
 from collections.abc import Collection, Iterator
@@ -14,11 +15,11 @@ import numpy as np
 from conclave.checking.adapters.por.endless_runs import EndlessRuns, has_symmetric_fairness
 from conclave.checking.adapters.por.steady_states import runs_from
 from conclave.checking.verdicts.horizon import downgrade_without_progress
-from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
+from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, missing_occasion, valuation_of
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.decide import find_vacuity
-from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array
 from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.graph.stuttering import idle_states
 from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
@@ -28,10 +29,9 @@ from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.engines.search.exploration import Exploration
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, survives_prefixes
-from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
+from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, avoids_faults, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
-from conclave.language.rules import RuleKind
 from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.replay import ReplayError, replay
@@ -162,6 +162,8 @@ def _final_states(runs: RunGraph, formula: Formula, valuation: Valuation) -> tup
         ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
         return ends, ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
 
+    if avoids_faults(formula):
+        ends = np.flatnonzero(_without_faults(runs).terminal)
     goal = reachability_goal(formula)
     premise = premise_of(formula)
     if goal is None or (premise is None and isinstance(formula.parts[0], Implies)):
@@ -173,9 +175,12 @@ def _is_reached_without_faults(runs: RunGraph, ends: Int64Array) -> bool:
     """If no run without faults ends before the horizon, none may show the property."""
     if runs.sink is None:
         return ends.size > 0
-    is_normal = np.array([rule.kind is not RuleKind.FAULT for rule in runs.exploration.system.rules])
-    graph = runs.graph.restricted(is_normal[runs.labels.rules()][runs.graph.labels])
+    graph = _without_faults(runs)
     return bool((paths_from(graph, graph.initial).depth[ends] >= 0).any())
+
+
+def _without_faults(runs: RunGraph) -> Graph:
+    return runs.graph.restricted(~runs.labels.faults()[runs.graph.labels])
 
 
 def _values(runs: RunGraph, condition: Nnf) -> BoolArray:
@@ -200,8 +205,7 @@ def _is_symmetric(runs: RunGraph, formula: Formula) -> bool:
 def _may_be_vacuous(
     runs: RunGraph, prop: TemporalProperty, formula: Formula, ends: Int64Array, steady: RunGraph | None
 ) -> bool:
-    witness = witness_of(runs, prop)
-    if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
+    if missing_occasion(runs, prop):
         return True
 
     def holds(never: Formula) -> bool:

@@ -60,6 +60,7 @@ from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.properties import LeftOut, Property, TemporalProperty
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit
+from conclave.specs import superseded
 from conclave.specs.election import recovery, recovery_if_runs_end
 
 if TYPE_CHECKING:
@@ -323,6 +324,8 @@ def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
             if prop.function is recovery:
                 # The two agree on runs that end, and the proof shows that every run ends in which faults stop.
                 formula = recovery_if_runs_end(cast("Election", model))
+            elif prop.function is superseded.recovery:
+                formula = superseded.recovery_if_runs_end(cast("Election", model))
             else:
                 formula = prop.formula(model)
     except ModelMistake as mistake:

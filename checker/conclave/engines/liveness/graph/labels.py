@@ -159,6 +159,10 @@ class Labels:
         """Return the rule index of each label that occurs."""
         return self._of_rules(range(len(self.system.rules)), np.int32)
 
+    def faults(self) -> BoolArray:
+        """Return the mask of the labels of faults."""
+        return self._of_rules([rule.kind is RuleKind.FAULT for rule in self.system.rules], np.bool_)
+
     def horizon(self) -> BoolArray:
         """Return the mask of the labels that belong to the ``HORIZONS`` pseudo-rules."""
         return self._of_rules([rule in HORIZONS for rule in self.system.rules], np.bool_)

@@ -26,7 +26,6 @@ from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.obligations import ProgressObligation
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.formulas.formula import Formula, StepAtom
-from conclave.language.rules import RuleKind
 
 
 class AttemptMasks(NamedTuple):
@@ -53,6 +52,8 @@ class NoProgressCandidates:
         if not all_steps:
             is_fair = runs.fairness.group_of_label >= 0
             usable = graph.restricted(is_fair[graph.labels])
+        elif obligation.avoids_faults:
+            usable = graph.restricted(~runs.labels.faults()[graph.labels])
         is_hopeless = ~exists_until(usable, self._goal_states(obligation.goals, usable))
         self._hopeless = usable.restricted(np.repeat(is_hopeless, np.diff(usable.offsets)))
         """The subgraph of the states that cannot reach a goal. It is closed under successors."""
@@ -66,8 +67,7 @@ class NoProgressCandidates:
         if not hopeless.transitions:
             return AttemptMasks(empty, empty, empty)
 
-        rules = self._runs.exploration.system.rules
-        is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
+        is_fault = self._runs.labels.faults()
         is_cut, masks = self._count_attempts(hopeless.restricted(~is_fault[hopeless.labels]))
         if self._all_steps and (exists_until(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
             _, with_faults = self._count_attempts(hopeless)

@@ -27,6 +27,7 @@ class ProgressObligation:
     is_anywhere: whether ``start`` may hold at any position, rather than only the first.
     goals: state predicates or step atoms.
     is_immediate: whether a goal must be reachable from the start state itself, as for ``EF``.
+    avoids_faults: whether it must be reachable without a fault.
     """
 
     start: Formula = TRUE
@@ -34,6 +35,7 @@ class ProgressObligation:
     met: tuple[Formula, ...] = ()
     goals: tuple[Formula, ...] = ()
     is_immediate: bool = False
+    avoids_faults: bool = False
 
     @property
     def is_unconditional(self) -> bool:
@@ -73,7 +75,7 @@ def _extract(formula: Formula, positive: bool) -> list[ProgressObligation]:
         case CtlFormula(path="A", operator="G", operands=(body,)) if positive:
             return _always(body, positive)
         case CtlFormula(path="E", operator="F", operands=(body,)) if positive and is_propositional(body):
-            return [ProgressObligation(goals=(body,), is_immediate=True)]
+            return [ProgressObligation(goals=(body,), is_immediate=True, avoids_faults=formula.avoids_faults)]
     return []
 
 
@@ -119,5 +121,9 @@ def _disjunction(a: ProgressObligation, b: ProgressObligation) -> ProgressObliga
         return None
 
     return ProgressObligation(
-        start=And(a.start, b.start), met=(*a.met, *b.met), goals=goals, is_immediate=a.is_immediate or b.is_immediate
+        start=And(a.start, b.start),
+        met=(*a.met, *b.met),
+        goals=goals,
+        is_immediate=a.is_immediate or b.is_immediate,
+        avoids_faults=a.avoids_faults or b.avoids_faults,
     )
