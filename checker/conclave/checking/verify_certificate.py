@@ -46,10 +46,13 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import timing_limits
 from conclave.semantics.results.covering import find_gap
+from conclave.semantics.results.election_properties import superseded_properties
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Outcome
 
+_FEW_STATES = 200_000
+"""Limit of the search for a violation that a weaker property allows."""
 _MAX_STATES = 5_000_000
 """Limit of the search that makes up for the runs which a proof leaves out."""
 
@@ -83,7 +86,28 @@ def check_certificate(
 
     budget = Limits(seconds, needs_cvc5=needs_cvc5)
     check = _check_proof(text, title, origin, model, budget)
-    return origin, _require_coverage(check, model, origin.property, budget) if check.accepted else check
+    if check.accepted:
+        return origin, _require_coverage(check, model, origin.property, budget)
+    return origin, _check_as_superseded(text, title, origin, model, budget) or check
+
+
+def _check_as_superseded(
+    text: str, title: str, origin: CertificateSubject, model: Model, budget: Limits
+) -> CertificateCheck | None:
+    """Judge a proof of the weaker form that its property has in version 0.8. Return None if it is no such proof."""
+    name = origin.property
+    weaker = superseded_properties(type(model)).get(name)
+    if weaker is None or budget.remaining == 0 or budget.is_interrupted:
+        return None
+    check = _check_proof(text, title, replace(origin, property=weaker.name), model, budget)
+    if not check.accepted:
+        return None
+
+    request = Request(model, properties=[name], deadline=Deadline(budget.remaining), max_states=_FEW_STATES)
+    remark = f"it proves the weaker {name} of version 0.8"
+    if name in dispatch(request, EXPLORER).violated:
+        return CertificateCheck(False, f"{remark}, and {name} is violated; conclave run shows how")
+    return _require_coverage(replace(check, reason=f"{check.reason}; {remark}"), model, weaker.name, budget)
 
 
 def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model, budget: Limits) -> CertificateCheck:
