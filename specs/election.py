@@ -304,6 +304,7 @@ def after_last_fault(m: Election, claim: Formula, endless: tuple[str, ...] = ())
         return left_out("a network that may lose, duplicate and reorder any number of messages may lose all of them")
     faults = [rule for rule in m.rules if rule.kind is RuleKind.FAULT]
     unbounded = [rule.name for rule in faults if rule.name not in endless and not rule.is_bounded]
+    unbounded += [rule.name for rule in m.rules if rule.is_clocked_tie]
     return implies(eventually_always(~step(*unbounded)), claim) if unbounded else claim
 
 

@@ -69,6 +69,7 @@ from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, reachable, refines, step_property, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timeouts.decorator import timeout
+from conclave.language.timeouts.restart import restart_timer
 from conclave.language.timers import Timer
 from conclave.systems.actors.actor import Actor
 from conclave.systems.programs.program import Program
@@ -193,6 +194,7 @@ __all__ = [
     "refines",
     "release",
     "replay",
+    "restart_timer",
     "rule",
     "step",
     "step_property",

@@ -34,7 +34,7 @@ from conclave.language.data.domains import (
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.sizes import Overflow, Size, all_declarations, capacity_of
-from conclave.language.data.values import CollectionView, MapView, Slot, to_plain, to_view
+from conclave.language.data.values import CollectionView, MapView, PartSlot, Slot, to_plain, to_view
 from conclave.language.params import UNLIMITED
 from conclave.language.party import merge_endpoint_types
 from conclave.language.steps import Message
@@ -83,6 +83,8 @@ class Links:
     """Only processes of different groups are linked. If this is empty, all pairs are linked."""
     bound: Size | None = field(default=None, compare=False, repr=False)
     """The size of the model that ``capacity`` stands for."""
+    timing: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """The variables of the clock that have an entry for each link. Dropping its messages resets them."""
 
     @property
     def is_open(self) -> bool:
@@ -260,6 +262,7 @@ class NetworkOwner(Protocol):
     """What a network needs of its model."""
 
     networks: dict[str, Links]
+    variables: dict[str, types.Type]
     _sent: list[Message]
 
     def gets_through(self, source: Any, target: Any) -> bool: ...
@@ -321,6 +324,12 @@ class NetworkView:
 
     def drop(self, source: Any, target: Any) -> None:
         self.queue(source, target).place().write(())
+        for name in self._links.timing:
+            typ: Any = self._model.variables[name]
+            slot = Slot(self._slot.variables, name)
+            for end in (source, target):
+                slot = PartSlot(slot, typ.domain.index(end))
+            slot.write(typ.element_type.element_type.first)
 
 
 def fifo_networks(model: Any) -> set[str]:

@@ -73,6 +73,8 @@ class RuleMark:
     is_timeout: bool = False
     is_random: bool = False
     """Whether a timeout has a random duration."""
+    after: Any = None
+    """The duration of a timeout, as its author wrote it."""
 
 
 def _parameter_domains(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:

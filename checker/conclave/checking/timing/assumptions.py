@@ -9,7 +9,10 @@ from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
+from conclave.language.timeouts.clock import Clock, clock_of
 from conclave.language.timeouts.expansion import DUE
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import Method
@@ -36,7 +39,13 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
     """Yield what a proof with ``checked`` early timeouts assumes. ``is_linear``: it is about an LTL formula."""
     early = AssumptionKind.EARLY_TIMEOUTS
-    if checked == 0:
+    clock = clock_of(model)
+    if clock is not None:
+        yield from _assumptions_on_clock(model, clock)
+    if checked == 0 and clock is not None:
+        text = f"timers keep their durations; the resolution of time is {clock.resolution}"
+        yield Assumption(early, covered=0, text=text)
+    elif checked == 0:
         yield Assumption(early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout")
     elif checked != UNLIMITED:
         # A bound that the user has chosen is shown with the other faults.
@@ -48,7 +57,31 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
         yield from _assumptions_on_ties(model)
 
 
+def _assumptions_on_clock(model: Model, clock: Clock) -> Iterator[Assumption]:
+    if not clock.links:
+        return
+    slow_links = model.parameters[SLOW_LINKS]
+    latency = clock.latency * clock.resolution
+    stall = clock.longest_stall * clock.resolution
+
+    text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
+    if slow_links:
+        text += f", except on a slow link, which stalls for up to {stall}"
+    is_paused = any(rule.name in clock.timeouts and rule.expiry is None for rule in model.rules)
+    if is_paused:
+        text += f"; a node is paused or hung for up to {stall}"
+
+    yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text)
+    if slow_links != UNLIMITED:
+        yield Assumption(AssumptionKind.SLOW_LINKS, covered=slow_links, text=text)
+    # The automatic length follows the timeouts, so a shorter timeout is no weaker proof.
+    if (slow_links or is_paused) and model.parameters[LONGEST_STALL] != AUTOMATIC:
+        yield Assumption(AssumptionKind.LONGEST_STALL, covered=stall, text=text)
+
+
 def _random_timeouts(model: Model) -> list[str]:
+    if clock_of(model) is not None:
+        return tying_timeouts(model.rules)
     return [rule.method for rule in model.rules if rule.expiry is Expiry.TOGETHER and rule.kind is RuleKind.FAULT]
 
 
@@ -59,7 +92,7 @@ def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
 
     timeouts = [rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and rule.parameters]
-    if timeouts and DUE not in model.variables:
+    if timeouts and DUE not in model.variables and clock_of(model) is None:
         names = join_with_or([rule.name for rule in timeouts])
         text = f"no two steps of {names} expire together; name the type of the processes Node to allow such ties"
         yield from (Assumption(AssumptionKind.NO_TIES, rule.name, text=text) for rule in timeouts)

@@ -39,6 +39,7 @@ from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, 
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
@@ -65,6 +66,10 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     is_about_all_runs = verdict.outcome is Outcome.HOLDS or (verdict.outcome is Outcome.VIOLATED and is_ctl(formula))
     if is_about_all_runs and is_timed(runs.exploration.model):
         verdict = _unless_starved(runs, verdict)
+    if verdict.outcome is Outcome.HOLDS and not is_ctl(formula) and tying_timeouts(runs.exploration.model.rules):
+        from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
+
+        verdict = unless_ties_are_endless(runs, verdict)
     return replace(verdict, seconds=time.perf_counter() - started)
 
 

@@ -19,6 +19,7 @@ from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.traces.starved_timeouts import none_starves
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 from conclave.semantics.transitions.state_formulas import StateFormulas
@@ -87,6 +88,8 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
     formulas = StateFormulas(system)
     if is_ctl(formula):
         runs = [_negate_reachability(formula, formulas)]
+    elif tying_timeouts(system.model.rules):
+        raise Unsupported("only the explorer shows that the ties of random durations can stop")
     else:
         patterns = patterns_of(to_nnf(formula, positive=False))
         if patterns is None:

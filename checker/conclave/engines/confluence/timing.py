@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.transitions.system import Instance, TransitionSystem
 
@@ -38,4 +39,4 @@ def without_timing(system: TransitionSystem, instance: Instance) -> Instance:
 
 
 def waits_for_others(system: TransitionSystem, instance: Instance) -> bool:
-    return system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
+    return clock_of(system.model) is None and system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)

@@ -8,6 +8,7 @@ value does not fit an open size, binding starts again with a larger one.
 
 from collections.abc import Container, Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -37,7 +38,9 @@ from conclave.language.faults.party_crashes import crash_rules, party_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
-from conclave.language.timeouts.expansion import timing_variables, with_timing
+from conclave.language.timeouts.clock import CLOCK
+from conclave.language.timeouts.expansion import is_timed, timing_variables, with_timing
+from conclave.language.timeouts.parameters import has_durations
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
 MAX_LEAVES = 100_000
@@ -91,7 +94,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
         init_warnings(model)
         _bind_parameters(model, given, sizes)
         initializers = _bind_variables(model)
-        _bind_rules(model)
+        _bind_rules(model, initializers)
         try:
             model.check_parameters()
         except Exception as error:
@@ -164,14 +167,35 @@ def _bind_variables(model: BoundModel) -> _Initializers:
         variables[name] = variable_type
         initializers[name] = (initial, None)
 
+    vars(model)["networks"] = networks
+    _set_variables(model, variables, model.declared_variables)
+    return initializers
+
+
+def _set_variables(model: BoundModel, variables: dict[str, Type], declarations: Mapping[str, Domain[Any]]) -> None:
     attributes = vars(model)
     attributes["variables"] = variables
     attributes["counting"] = counter_variables(model, variables)
-    attributes["networks"] = networks
     # The author's code may read variables before the initial values are known.
     attributes["_state"] = {name: variable_type.first for name, variable_type in variables.items()}
-    attributes["_timers"] = timers_of(type(model), model.declared_variables, variables)
-    return initializers
+    attributes["_timers"] = timers_of(type(model), declarations, variables)
+
+
+def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializers) -> None:
+    from conclave.language.timeouts.clock_binding import build_clock
+
+    clock = vars(model)[CLOCK] = build_clock(model, rules)
+    variables = dict(model.variables)
+    declarations = dict(model.declared_variables)
+    for name, hidden in clock.variables.items():
+        if name in declarations:
+            raise ModelMistake(f"{name} is a variable of the clock", "choose another name", declarations[name].position)
+        variables[name] = hidden.type
+        declarations[name] = hidden.declaration
+        initializers[name] = (hidden.initial, None)
+    for name, links in clock.links.items():
+        model.networks[name] = replace(model.networks[name], timing=(*links.older, links.stall))
+    _set_variables(model, variables, declarations)
 
 
 def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
@@ -183,9 +207,11 @@ def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
     return counter
 
 
-def _bind_rules(model: BoundModel) -> None:
+def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules = list(bound_rules(type(model), model.rule_names, model.networks, resolve=model._resolve, model=model))
     rules += crash_rules(model)
+    if has_durations(type(model)) and is_timed(model):
+        _bind_clock(model, rules, initializers)
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))

@@ -51,6 +51,18 @@ class Expiry(Enum):
     ON_TIME = ""
     TOGETHER = "_together"
     EARLY = "_early"
+    # A timer whose range begins with 0 could expire in every state. A fair rule would then have to, however often the
+    # timer is restarted. So the expiry before the first tick has rules of its own, without fairness.
+    AT_ONCE = "_at_once"
+    TOGETHER_AT_ONCE = "_together_at_once"
+
+    @property
+    def is_tie(self) -> bool:
+        return self in (Expiry.TOGETHER, Expiry.TOGETHER_AT_ONCE)
+
+    @property
+    def is_instant(self) -> bool:
+        return self in (Expiry.AT_ONCE, Expiry.TOGETHER_AT_ONCE)
 
 
 @dataclass(frozen=True)
@@ -106,6 +118,9 @@ class Rule:
     """How the rule lets a timeout expire, if it does."""
     delays_timeouts: bool = False
     """Whether timeouts wait while the step is enabled and has an effect."""
+    is_clocked_tie: bool = False
+    """Whether it is the tie of a random duration. Liveness assumes that these stop, but they are no faults: a timer
+    that is due has no other way to expire."""
 
     @property
     def method(self) -> str:

@@ -28,6 +28,7 @@ from conclave.language.network import Network
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.timeouts.budget import declare_budget, has_timeouts
+from conclave.language.timeouts.parameters import declare_time_parameters, has_durations
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -115,6 +116,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     cls.lemma_names = names[LEMMA]
     if has_timeouts(cls):
         declare_budget(cls)
+    if has_durations(cls):
+        declare_time_parameters(cls)
 
 
 def trailing_comma(member: object) -> ModelMistake | None:

@@ -14,6 +14,8 @@ from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, RuleKind, RuleMark, Timing, fault, rule, when
 from conclave.language.timeouts.budget import has_timeouts
+from conclave.language.timeouts.clock import TickLength
+from conclave.language.timeouts.parameters import has_durations
 from conclave.language.timers import count_down, runs
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -57,7 +59,7 @@ def _hang_budget(model: Clocks) -> int:
 
 
 def _drift_budget(model: Clocks) -> int:
-    if model.drift and not any(timer.clock is not None for timer in model._timers):
+    if model.drift and not any(timer.clock is not None for timer in model._timers) and not has_durations(type(model)):
         raise IdleParameter(
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
             "clock, as Timer(Node, most=3) does"
@@ -71,13 +73,14 @@ class Clocks(Crashes):
     pauses: a live node is suspended between two of its steps. It does not block time, its timers keep running, and
         messages to it wait. It eventually resumes, unaware of the pause.
     hangs: the same, but only for the node's steps that have ``may_hang=True``.
-    drift: the total number of ticks that the clocks of the nodes gain or miss.
+    drift: the total time that the clocks of the nodes gain or miss, in ticks or in the unit of ``after=``.
 
     A parameter that is zero adds no state bits and no rules.
     """
 
     __has_hangs__ = flags.HANGS
     __has_drifted__ = flags.DRIFTED
+    __tick__ = TickLength()
 
     hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
     pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)
@@ -161,5 +164,5 @@ class Clocks(Crashes):
         """Deduct ``ticks`` from the drift budget, or disable the step if too little is left."""
         when(self.drift != 0)
         if self.drift != UNLIMITED:
-            when(self.drift_left >= ticks)
-            self.drift_left -= ticks
+            when(self.drift_left >= ticks * self.__tick__)
+            self.drift_left -= ticks * self.__tick__

@@ -108,7 +108,7 @@ def with_budget(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) ->
     A variable of the model is accepted as the counter only if its initial value is the budget.
     """
     bound = budget_parameter(rule.name, model.declared_parameters)
-    if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None:
+    if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None or rule.bound == bound:
         return rule
 
     budget = model.parameters[bound]

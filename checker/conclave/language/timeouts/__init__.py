@@ -1,6 +1,12 @@
-"""``@timeout``: steps that wait for the rest of the model, under partial synchrony.
+"""``@timeout``: steps that wait for a duration, or for the rest of the model.
 
 ``decorator.py`` marks a method, ``budget.py`` gives its class the parameter ``early_timeouts``, and ``expansion.py``
 binds the method as one rule for each way to expire. ``settling.py`` adapts the model's temporal properties.
-``semantics/interpreter/timed_steps.py`` and ``semantics/compiler/timed_steps.py`` decide when these rules are enabled.
+
+* A model with ``after=`` gets more parameters (``parameters.py``) and a clock. Start with ``clock.py``.
+  ``clock_binding.py`` builds it from ``durations.py`` and ``resolution.py``, and ``restart.py`` has ``restart_timer``.
+  ``semantics/interpreter/clocked_steps.py`` says what it means.
+* In any other model, timeouts wait for a halt: see ``semantics/interpreter/timed_steps.py``.
+
+The compiler has a file of the same name for each of the two.
 """

@@ -9,6 +9,7 @@ from conclave.language.classes.overriding import declaration_position
 from conclave.language.data.domains import Domain, Range, Variable
 from conclave.language.data.expressions import Expression
 from conclave.language.params import UNLIMITED, Parameter
+from conclave.language.timeouts.parameters import has_durations
 
 M = TypeVar("M")
 
@@ -67,7 +68,10 @@ def declare_budget(cls: Any) -> None:
     The class may declare the parameter itself, to give it a default.
     """
     declared = getattr(cls, EARLY_TIMEOUTS, None)
-    if isinstance(declared, EarlyTimeouts):
+    is_unstated = declared is None or (isinstance(declared, EarlyTimeouts) and declared.default is UNSTATED)
+    if is_unstated and has_durations(cls):  # clocks are true, and the fault of timing is a late message
+        parameter = EarlyTimeouts(0, "timeouts that expire early in a run")
+    elif isinstance(declared, EarlyTimeouts):
         parameter = declared
     elif declared is None:
         parameter = EarlyTimeouts(UNSTATED, "timeouts that expire early in a run; auto: any number for safety, else 1")

@@ -6,7 +6,7 @@ from enum import EnumMeta
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.classes.bound_rules import Expiry, Rule, RuleParameter
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.domains import Domain, Map, as_domain
@@ -14,6 +14,8 @@ from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind, Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT, AnyTiming, has_timeouts
+from conclave.language.timeouts.clock import SLOW_LINKS_LEFT, Clock, Timeout, clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
 
 DUE = "_timeout_is_due"
 """The variable that says which nodes may still time out together with the one that just has."""
@@ -23,14 +25,19 @@ _REPAIRS = ("heal", "resume", "stop_hanging", "trust_again", "reconnect")
 
 
 def is_timed(model: Any) -> bool:
-    """Return whether the model has timeouts, and they wait for its other steps."""
+    """Return whether the model has timeouts that are no plain rules: they wait for a halt, or for the clock."""
     return has_timeouts(type(model)) and not isinstance(model.parameters[EARLY_TIMEOUTS], AnyTiming)
+
+
+def waits_for_halts(model: Any) -> bool:
+    """Return whether the model has timeouts without durations, which wait for its other steps."""
+    return is_timed(model) and not has_durations(type(model))
 
 
 def timing_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     """Yield the name, type and initial value of the variable for ties, if the model needs it."""
     nodes = getattr(type(model), "Node", None)
-    if isinstance(nodes, Domain | EnumMeta) and is_timed(model):
+    if isinstance(nodes, Domain | EnumMeta) and waits_for_halts(model):
         yield DUE, MapType(model._resolve(as_domain(nodes)), BoolType()), False
 
 
@@ -43,6 +50,9 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
     """Yield the rules with the timeouts expanded, and with the steps marked that these wait for."""
     if not is_timed(model):
         yield from rules
+        return
+    if (clock := clock_of(model)) is not None:
+        yield from _with_clock(model, clock, rules)
         return
 
     cls = type(model)
@@ -59,19 +69,71 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
 
 
 def _other_ways(model: Any, rule: Rule, is_random: bool) -> Iterator[Rule]:
-    as_fault = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, per=FairnessGroup.STEP, timing=Timing.LATE)
-
     if DUE in model.variables and rule.actor is not None:
         # Temporal properties are about the runs in which faults stop, and that is what chance does to ties.
-        tie = as_fault if is_random else replace(rule, timing=Timing.LATE)
+        tie = _as_fault(rule) if is_random else replace(rule, timing=Timing.LATE)
         yield replace(tie, name=rule.name + Expiry.TOGETHER.value, expiry=Expiry.TOGETHER)
+    yield from _early(model, rule)
 
+
+def _as_fault(rule: Rule) -> Rule:
+    return replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, per=FairnessGroup.STEP, timing=Timing.LATE)
+
+
+def _early(model: Any, rule: Rule) -> Iterator[Rule]:
     budget = model.parameters[EARLY_TIMEOUTS]
-    early = replace(as_fault, name=rule.name + Expiry.EARLY.value, expiry=Expiry.EARLY, bound=EARLY_TIMEOUTS)
+    early = replace(_as_fault(rule), name=rule.name + Expiry.EARLY.value, expiry=Expiry.EARLY, bound=EARLY_TIMEOUTS)
     if budget == UNLIMITED:
         yield early
     elif budget > 0:
         yield replace(early, is_bounded=True, counter=EARLY_TIMEOUTS_LEFT)
+
+
+def _with_clock(model: Any, clock: Clock, rules: Sequence[Rule]) -> Iterator[Rule]:
+    names = {rule.name for rule in rules}
+    for rule in rules:
+        if rule.name not in clock.timeouts or not mark_value(type(model), rule.name).is_timeout:
+            yield rule
+            continue
+        if rule.timing is Timing.PROMPT:
+            problem = f"{rule.name} is a prompt timeout, in a model whose other timeouts have durations"
+            raise ModelMistake(problem, "give it after= in place of prompt=True", rule.position)
+
+        # A due timer stops time, so weak fairness makes it expire. Strong fairness would outlast every restart.
+        fairness = Fairness.WEAK if rule.is_fair else Fairness.NONE
+        on_time = replace(rule, expiry=Expiry.ON_TIME, fairness=fairness, per=FairnessGroup.STEP)
+        yield on_time
+        for other in (*_clocked_ways(on_time, clock.timeouts[rule.name]), *_early(model, rule)):
+            yield _with_free_name(other, names)
+
+    budget = model.parameters[SLOW_LINKS]
+    for network, links in clock.links.items() if budget else ():
+        ends = model.networks[network].node
+        yield Rule(
+            name=links.slow_link,
+            kind=RuleKind.FAULT,
+            fairness=Fairness.NONE,
+            parameters=tuple(RuleParameter(end, ends, is_random=False) for end in ("source", "target")),
+            function=slow_link,
+            doc=slow_link.__doc__ or "",
+            actor=1,
+            bound=SLOW_LINKS,
+            is_bounded=budget != UNLIMITED,
+            counter=None if budget == UNLIMITED else SLOW_LINKS_LEFT,
+        )
+
+
+def _clocked_ways(on_time: Rule, timeout: Timeout) -> Iterator[Rule]:
+    for expiry in (Expiry.TOGETHER, Expiry.AT_ONCE, Expiry.TOGETHER_AT_ONCE):
+        if (expiry.is_tie and not timeout.can_tie) or (expiry.is_instant and not timeout.can_be_instant):
+            continue
+        fairness = Fairness.NONE if expiry.is_instant else on_time.fairness
+        name = on_time.name + expiry.value
+        yield replace(on_time, name=name, expiry=expiry, fairness=fairness, is_clocked_tie=expiry.is_tie)
+
+
+def slow_link(model: Any, source: Any, target: Any) -> None:
+    """The link stalls: time passes while its messages wait."""
 
 
 def _with_free_name(rule: Rule, taken: set[str]) -> Rule:

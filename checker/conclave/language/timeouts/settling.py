@@ -32,6 +32,7 @@ from conclave.language.rules import RuleKind
 def once_timing_settles(rules: Sequence[Rule], formula: Formula) -> Formula:
     """Give the liveness in a formula that premise. The rest stays without it, so that a finite run still refutes it."""
     endless = [rule.name for rule in rules if rule.expiry and rule.kind is RuleKind.FAULT and not rule.is_bounded]
+    endless += [rule.name for rule in rules if rule.is_clocked_tie]
     if not endless or is_ctl(formula):
         return formula
 
@@ -41,6 +42,11 @@ def once_timing_settles(rules: Sequence[Rule], formula: Formula) -> Formula:
         return formula
     settled = Implies(eventually_always(~step(*endless)), formula)
     return settled if safety == NNF_TRUE else And(from_nnf(safety), settled)
+
+
+def tying_timeouts(rules: Sequence[Rule]) -> list[str]:
+    """Return the names of the timeouts with random durations whose ties are assumed to stop."""
+    return [*dict.fromkeys(rule.method for rule in rules if rule.is_clocked_tie)]
 
 
 def _without_eventualities(formula: Nnf) -> Nnf:

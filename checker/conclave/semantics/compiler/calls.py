@@ -17,6 +17,8 @@ from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model
 from conclave.language.tables import NO_KEY, Table, look_up
+from conclave.language.timeouts.clock import RESTARTED, clock_of
+from conclave.language.timeouts.restart import restart_timer, restarted_timeout
 from conclave.language.timers import bound_timers
 from conclave.semantics.compiler import consumers, networks, records
 from conclave.semantics.compiler.context import Context
@@ -122,6 +124,8 @@ def _call_static(
         return any_timer_running(evaluator, arguments)
     if function is timers.count_down:
         return count_down(evaluator, arguments)
+    if function is restart_timer:
+        return _restart_timer(evaluator, arguments, keywords, node)
     if function is look_up:
         key, field = (evaluator.number(arg, node) for arg in arguments[1:])
         return integer(table_field(evaluator.context, arguments[0].value, key, field.data, node.position))
@@ -166,6 +170,34 @@ def table_field(context: Context, table: Table, key: Expr, field: int, position:
     if not table.is_total:
         context.check(terms.truth(word), table.failure, position)
     return terms.extract(word, shift, table.widths[field])
+
+
+def _restart_timer(evaluator: Evaluator, arguments: Sequence[Any], keywords: dict[str, Any], node: Node) -> Any:
+    if keywords or not arguments:
+        raise node.refuse(
+            "restart_timer takes a timeout and its arguments, without names", "write restart_timer(self.stand, i)"
+        )
+    method, *keys = arguments
+    if isinstance(method, Cases):
+        return evaluator.map_cases(method, lambda case: _restart_timer(evaluator, [case, *keys], {}, node), node)
+    if not evaluator.context.writable:
+        raise node.refuse("restart_timer in a property or a duration", "call it in a rule")
+
+    function = method.function if isinstance(method, Method) else None
+    name, parameters = restarted_timeout(evaluator.model, function, len(keys), node.refuse)
+    keys = [evaluator.convert(key, parameter.type, node) for key, parameter in zip(keys, parameters, strict=True)]
+
+    def assign(variable: str, number: int) -> None:
+        place = networks.place_at(evaluator, variable, keys, node)
+        evaluator.context.store(place, integer(evaluator.terms.int(number)), node.position)
+
+    clock = clock_of(evaluator.model)
+    if clock is not None:
+        timeout = clock.timeouts[name]
+        assign(timeout.waited, 0)
+        if timeout.function is not None:
+            assign(timeout.kept, RESTARTED)
+    return NONE
 
 
 def any_timer_running(evaluator: Evaluator, arguments: Sequence[Any]) -> Value:

@@ -34,7 +34,8 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, Scope, invariants_of, is_checked_if_enabled
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument
-from conclave.language.timeouts.expansion import DUE, is_timed
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.expansion import DUE, waits_for_halts
 from conclave.semantics.compiler.checks import (
     blame_model,
     check_some_node_is_up,
@@ -198,6 +199,11 @@ class Compiler:
         self._logged: dict[Candidate, RuleExecution] = {}
         self._later_predicates: list[Predicate] = []
         self._timed: TimedSteps | None = None
+        self._clocked = None
+        if (clock := clock_of(model)) is not None:
+            from conclave.semantics.compiler.clocked_steps import ClockedSteps
+
+            self._clocked = ClockedSteps(model, clock, self.cells, self._evaluator)
 
     def _absent_link_cells(self) -> frozenset[int]:
         return frozenset(
@@ -296,8 +302,10 @@ class Compiler:
         meter.waiting = tuple
 
         live = [(c, instance) for c, instance in zip(candidates, instances, strict=True) if instance is not None]
-        if is_timed(self.model):
+        if waits_for_halts(self.model):
             live = self._with_timing(live)
+        if self._clocked is not None:
+            live = [(candidate, self._clocked.with_deadlines(instance)) for candidate, instance in live]
         if self.dead_counters.are_possible:
             self._find_dead_counter_reads(live, properties)
 
@@ -584,6 +592,9 @@ class Compiler:
         if function is at_horizon:
             beyond, _ = self._cut_off_steps()
             return Predicate(name, self.terms.or_(*(step.condition for step in beyond)), (), self.terms.false)
+        if function is timeout_runs and self._clocked is not None:
+            waits = self._clocked.waiting_clocks(Context(self.cells, writable=False))
+            return Predicate(name, self.terms.or_(*waits.values()), (), self.terms.false)
         if function is timeout_runs and self._timed is not None:
             return Predicate(name, self._timed.is_running(must_expire), (), self.terms.false)
         try:
@@ -717,6 +728,8 @@ class Compiler:
             self._executions[candidate] = execution
 
         context = execution.context.clone()
+        if self._clocked is not None:
+            self._clocked.update(context, rule, candidate.arguments, execution.message_code)
         self.horizons[candidate] = context.horizon, execution.message_code
         return _Execution(candidate, context, execution.message_code), context.used
 
@@ -739,9 +752,12 @@ class Compiler:
         context = Context(self.cells, writable=True, defer_range_checks=defer_range_checks)
         evaluator = self._evaluator(context)
         terms = self.terms
+        is_group = bool(values)
         values = values or [constant(terms, a.type, a.value) for a in candidate.arguments]
         message_code: Expr | None = None
         try:
+            if self._clocked is not None:
+                self._clocked.begin(context, rule, None if is_group else candidate.arguments)
             if rule.is_delivery_optional:
                 link = self._link_cells(rule, candidate)[candidate.slot or 0 :]
                 context.guard(context.current(link[0]))
@@ -770,6 +786,8 @@ class Compiler:
                 raise _late_guard_mistake(rule)
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
+        if self._clocked is not None and not is_group:
+            self._clocked.end(context, rule, candidate.arguments, message_code, candidate)
         context.finish()
         evaluator.count_work()
         return _Execution(candidate, context, message_code)

@@ -56,11 +56,16 @@ def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node:
 
 
 def link(evaluator: Evaluator, name: str, source: Any, target: Any, node: Node) -> Place:
-    links = evaluator.model.networks[name]
-    place: Place | Value = evaluator.context.cells.places[name]
-    for end in (source, target):
-        key = evaluator.convert(end, links.node, node)
-        place = element(evaluator, place, scalar_index(evaluator.terms, links.node, key.leaf))
+    return place_at(evaluator, name, (source, target), node)
+
+
+def place_at(evaluator: Evaluator, variable: str, keys: Sequence[Any], node: Node) -> Place:
+    """Return an entry of a variable that consists of nested maps."""
+    place: Any = evaluator.context.cells.places[variable]
+    for key in keys:
+        domain = place.type.domain
+        converted = evaluator.convert(key, domain, node)
+        place = element(evaluator, place, scalar_index(evaluator.terms, domain, converted.leaf))
     assert isinstance(place, Place)
     return place
 
@@ -115,8 +120,9 @@ def _enqueue(evaluator: Evaluator, place: Place, message: Value, name: str, node
 
 
 def _drop(evaluator: Evaluator, name: str, source: Any, target: Any, node: Node) -> Any:
-    place = link(evaluator, name, source, target, node)
-    evaluator.context.store(place, first_value(evaluator.terms, place.type), node.position)
+    for variable in (name, *evaluator.model.networks[name].timing):
+        place = link(evaluator, variable, source, target, node)
+        evaluator.context.store(place, first_value(evaluator.terms, place.type), node.position)
     return NONE
 
 

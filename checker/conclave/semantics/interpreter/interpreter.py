@@ -22,6 +22,7 @@ from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 from conclave.semantics.interpreter.timed_steps import TimedSteps
 
@@ -52,7 +53,15 @@ class Interpreter:
         self._choices: dict[str, list[Step]] = {}
         """For each rule, one step per choice of its declared parameters."""
         self.timing: TimedSteps | None = None
-        if any(rule.expiry for rule in model.rules):
+        self.clocked = None
+        self._ignores_pauses = False
+        if (clock := clock_of(model)) is not None:
+            from conclave.semantics.interpreter.clocked_steps import ClockedSteps
+
+            self.clocked = ClockedSteps(
+                model, clock, self.steps, self._untimed_obstacle, self._obstacle_if_awake, self.evaluate
+            )
+        elif any(rule.expiry for rule in model.rules):
             self.timing = TimedSteps(model, self.steps, self._untimed_obstacle)
 
     def initial_states(self) -> Iterator[State]:
@@ -131,7 +140,16 @@ class Interpreter:
         """
         if self.timing is not None:
             return self.timing.obstacle(state, step)
+        if self.clocked is not None:
+            return self.clocked.obstacle(state, step)
         return self._untimed_obstacle(state, step)
+
+    def _obstacle_if_awake(self, state: State, step: Step) -> Exception | None:
+        self._ignores_pauses = True
+        try:
+            return self._untimed_obstacle(state, step)
+        finally:
+            self._ignores_pauses = False
 
     def _untimed_obstacle(self, state: State, step: Step) -> Exception | None:
         first, last = self._attempt(state, step, self._code)
@@ -156,7 +174,7 @@ class Interpreter:
 
     def execute_strictly(self, state: State, step: Step) -> None:
         """Execute a step, and raise its first obstacle where it occurs. Bounds count even in a lifted model."""
-        self._load(state)
+        self._load(state if self.clocked is None else self.clocked.start_of(state, step))
         with self._code.applied():
             self._execute(self._rules[step.rule], step)
 
@@ -230,7 +248,8 @@ class Interpreter:
                 _remove_message(view, links, message)
         elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
-        if rule.is_node_step and rule.actor is not None and _is_suspended(model, arguments[rule.actor], rule.may_hang):
+        may_be_suspended = rule.is_node_step and not self._ignores_pauses
+        if may_be_suspended and rule.actor is not None and _is_suspended(model, arguments[rule.actor], rule.may_hang):
             raise Disabled
 
         assert rule.function is not None

@@ -18,12 +18,12 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import counter_minima, counter_types, dead_indices, normal_form
+from conclave.language.data.read_tracking import Location, TrackedVariables, tracked, untracked
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.instrumented import Instrumentation
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.marks import Marks, TooMuchWork
-from conclave.semantics.interpreter.read_tracking import Location, TrackedVariables, tracked, untracked
 
 MAX_ATTEMPTS = 300_000
 """Limit on the steps that are executed or returned, in all states together."""

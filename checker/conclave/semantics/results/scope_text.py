@@ -19,6 +19,8 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.results.limits import Limit, describe_bounds
 
 
@@ -80,6 +82,7 @@ _FAULTS = {
     "broken_links": ("broken link", "broken links"),
     "cut_links": ("cut link", "cut links"),
     "wrong_suspicions": ("wrong suspicion", "wrong suspicions"),
+    SLOW_LINKS: ("slow link", "slow links"),
     "pauses": ("pause", "pauses"),
     "hangs": ("hang", "hangs"),
     "preemptions": ("preemption", "preemptions"),
@@ -99,6 +102,11 @@ NO_FAULTS = "no faults"
 def describe_faults(model: Model) -> str:
     """Return text such as "at most 1 crash, any number of lost messages, reordering links", or "no faults"."""
     phrases = [_describe_budget(model.parameters[name], name) for name in _effective_faults(model)]
+    if (
+        clock_of(model) is not None
+        and (drift := _describe_budget(model.parameters.get("drift", 0), "drift")) in phrases
+    ):
+        phrases[phrases.index(drift)] = drift.replace("tick", "unit")  # those of the durations
     for party in model.declared_parties.values():
         for name in ("crashes", "restarts"):
             phrase = _describe_budget(party_argument(party, name, model), name)
@@ -136,6 +144,10 @@ def _effective_faults(model: Model) -> list[str]:
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
         if name in _OF_PROGRAMS and not getattr(cls, f"__has_{name}__", False):
+            continue
+        if name == SLOW_LINKS:  # without durations, it is the model's own
+            if (clock := clock_of(model)) is not None and clock.links:
+                names.append(name)
             continue
         steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
         steps = [step for step in steps if step in lost or rules[step].kind is RuleKind.FAULT]
@@ -212,7 +224,9 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
             parts.append("every n" if is_every_n and name == "n" else f"{name}={parameter.show(value)}")
 
     faults = describe_faults(model)
-    if faults != NO_FAULTS or any(name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS}):
+    if faults != NO_FAULTS or any(
+        name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS, SLOW_LINKS}
+    ):
         parts.append(faults)
     if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"

@@ -2,6 +2,8 @@
 
 A real timer would expire in such a run. The run thus refutes nothing, and what would follow the timeout is missing from
 the model's runs. No temporal property gets a ✓ until ``none_starves`` is shown.
+
+With durations, timeouts starve if time stops: infinitely many steps happen in one instant (a Zeno run).
 """
 
 from typing import Any
@@ -9,7 +11,8 @@ from typing import Any
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.formulas.formula import Atom, Formula, always, eventually, step
 from conclave.language.model import Model, Rule, State
-from conclave.language.rules import Fairness, RuleKind
+from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -29,14 +32,19 @@ def _running_in(model: Model, state: State) -> list[str]:
 def timeout_runs(model: Any) -> bool:
     """The predicate that some timeout runs. The compiler has its own definition."""
     state = model.dump()
-    is_running = bool(_running_in(model, state))
+    clocked = Interpreter(model).clocked
+    is_running = bool(_running_in(model, state) if clocked is None else clocked.moment(state).waiting_clocks)
     model.load(state)
     return is_running
 
 
+def _ends_wait(model: Model, rule: Rule) -> bool:
+    return rule.expiry is not None if clock_of(model) is None else rule.timing is Timing.TICK
+
+
 def none_starves(model: Model) -> Formula:
-    """Infinitely often, a timeout expires, a fault happens, or no timeout runs."""
-    excuses = [rule.name for rule in model.rules if rule.expiry or rule.kind is RuleKind.FAULT]
+    """Infinitely often, a timeout expires or its clock ticks, a fault happens, or no timeout runs."""
+    excuses = [rule.name for rule in model.rules if _ends_wait(model, rule) or rule.kind is RuleKind.FAULT]
     return always(eventually(step(*excuses) | ~Atom("a timeout runs", timeout_runs)))
 
 
@@ -45,8 +53,12 @@ def describe_starvation(trace: Trace | None) -> str:
     if trace is None or trace.loop_start is None:
         return ""
     loop = trace.steps[trace.loop_start :]
-    if not loop or any(taken.rule.expiry or taken.is_fault_of_environment for taken in loop):
+    if not loop or any(_ends_wait(trace.model, taken.rule) or taken.is_fault_of_environment for taken in loop):
         return ""
+    if (clocked := Interpreter(trace.model).clocked) is not None:
+        is_waiting = all(clocked.moment(taken.before).waiting_clocks for taken in loop)
+        return _describe_standstill([taken.rule for taken in loop]) if is_waiting else ""
+
     running = [_running_in(trace.model, taken.before) for taken in loop]
     if not all(running):
         return ""
@@ -59,3 +71,14 @@ def describe_starvation(trace: Trace | None) -> str:
         return f"{starved} never expires while {busy} keeps the model busy; if a timer drives that, use @timeout"
     remedy = "if they should not, that is the bug; if they should, let a @timeout send the next one"
     return f"{starved} never expires while messages go round forever; {remedy}"
+
+
+def _describe_standstill(loop: list[Rule]) -> str:
+    names = join_with_and(list(dict.fromkeys(rule.method for rule in loop)))
+    if any(rule.expiry for rule in loop):
+        remedy = "give the timeout a duration above 0"
+    elif any(rule.network is None for rule in loop):
+        remedy = "if a timer drives that, use @timeout(after=...)"
+    else:
+        remedy = "if messages should go round forever, give a latency=, or let a @timeout(after=...) send the next one"
+    return f"time cannot pass: steps of {names} follow each other forever in one instant; {remedy}"

@@ -24,6 +24,7 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
@@ -172,6 +173,8 @@ def budget_names(model: Model) -> frozenset[str]:
     shared = {f"{fault}_left" for fault in faults}
     if budget_of(model) is not None:
         shared |= {EARLY_TIMEOUTS_LEFT, DUE}
+    if (clock := clock_of(model)) is not None:
+        shared |= clock.variables.keys()
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 

@@ -33,6 +33,7 @@ from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, ato
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
 from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.starved_timeouts import none_starves
@@ -101,6 +102,8 @@ class TemporalAnalysis:
 
         steady = None
         if not is_ctl(formula):
+            if tying_timeouts(model.rules):  # whether ties can stop is asked of every state
+                raise NeedsFullGraph
             steady = self._prove_of_all_runs(formula, prop.is_almost_sure, ends)
         elif not decide(runs, formula).holds:
             raise NeedsFullGraph

@@ -67,6 +67,7 @@ from conclave.language.data.data_types import is_record_class
 from conclave.language.lemmas import counted, ever
 from conclave.language.model import Model
 from conclave.language.partitions import side_of
+from conclave.language.timeouts.restart import restart_timer
 from conclave.language.timers import count_down, runs
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.library import is_tabulated
@@ -394,8 +395,9 @@ _INTRINSICS: dict[Any, Callable[..., Any]] = {
     runs: any_timer_runs,
     side_of: _side_of,
     count_down: decrement_timers,
+    restart_timer: lambda ctx, *keys: None,  # a proof is about any timing
 }
-"""Functions of the language that have a built-in translation. Their first argument is the model."""
+"""Functions of the language that have a built-in translation. They do not get their first argument."""
 
 
 # Builtins.

@@ -15,6 +15,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf, Type
 from conclave.language.model import Model
 from conclave.language.network import Network
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE, due_declaration
 from conclave.semantics.compiler.packing import pack, slot_content, unpack
 from conclave.semantics.compiler.symbolic_values import Value
@@ -35,6 +36,9 @@ def declaration_of(model: Model, name: str) -> Any:
     """Return the declaration of a variable; None for the counters of a network, which mention no node."""
     if name == DUE:
         return due_declaration(model)
+    clock = clock_of(model)
+    if clock is not None and name in clock.variables:
+        return clock.variables[name].declaration
     return model.declared_variables.get(name)
 
 
@@ -149,6 +153,8 @@ class Renaming:
 
     def _concrete_messages(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename the concrete contents of a link, queue or bag."""
+        if value_type.is_scalar:  # what the clock notes about a link
+            return value
         if isinstance(value_type, SentSetType):
             renamed = {self._image(declared, value_type.domain, message) for message in value}
             return tuple(message for message in value_type.keys if message in renamed)
@@ -187,6 +193,8 @@ class Renaming:
 
     def _link(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename the symbolic contents of a link."""
+        if value_type.is_scalar:  # what the clock notes about it
+            return list(leaves)
         if not isinstance(value_type, SentSetType):
             return self._messages(declared, value_type, leaves)
         if not value_type.domain.is_numbered:

@@ -1,0 +1,82 @@
+"""Withholds "holds" if the ties of random durations cannot stop.
+
+Liveness is asked only of the runs in which ties stop. If the ranges leave too few instants for all timers, no such run
+goes on from some state, and a property would hold there for no reason.
+"""
+
+from dataclasses import replace
+from weakref import WeakKeyDictionary
+
+import numpy as np
+
+from conclave.base.deadline import Cause
+from conclave.base.numerals import plural
+from conclave.engines.liveness.ctl import exists_until
+from conclave.engines.liveness.graph.csr import BoolArray, Graph
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.settling import tying_timeouts
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.results.verdict import Stop, Verdict
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import join_with_and
+
+_RUNS_TO_ENDLESS_TIES: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
+"""All properties of a graph share the result."""
+
+
+def unless_ties_are_endless(runs: RunGraph, verdict: Verdict) -> Verdict:
+    """Return the verdict, or "unknown" with a run to a state after which ties never stop."""
+    if runs not in _RUNS_TO_ENDLESS_TIES:
+        doomed = np.flatnonzero(~_ties_can_stop(runs))
+        _RUNS_TO_ENDLESS_TIES[runs] = runs.exploration.trace(int(doomed[0])) if doomed.size else None
+    trace = _RUNS_TO_ENDLESS_TIES[runs]
+    if trace is None:
+        return verdict
+
+    names = join_with_and(tying_timeouts(trace.model.rules))
+    when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
+    reason = (
+        f"no fair run is left {when}, since the ties of {names} cannot stop; "
+        "widen the range, give a smaller resolution=, or leave out random=True"
+    )
+    return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason)), trace=trace)
+
+
+def _ties_can_stop(runs: RunGraph) -> BoolArray:
+    """Return the states from which a run without faults ends, meets the horizon, or goes on forever without ties."""
+    graph = runs.graph
+    rules = runs.exploration.system.rules
+    rule_of_label = runs.labels.rules()
+
+    def transitions(is_meant: list[bool]) -> BoolArray:
+        return np.asarray(np.array(is_meant)[rule_of_label][graph.labels])
+
+    is_regular = transitions([rule.kind is not RuleKind.FAULT and rule not in HORIZONS for rule in rules])
+    is_tie = transitions([rule.is_clocked_tie for rule in rules])
+    may_end = ~_sources(graph, is_regular & transitions([rule.is_fair for rule in rules]))
+    is_cut_off = _sources(graph, transitions([rule is HORIZONS[0] for rule in rules]))
+
+    without_ties = graph.restricted(is_regular & ~is_tie)
+    everywhere = np.zeros(graph.states, np.int32)
+    component = find_sccs(without_ties.offsets, without_ties.targets, everywhere, np.arange(graph.states)).component
+    component_of_source = np.repeat(component, np.diff(graph.offsets))
+    is_in_loop = is_regular & ~is_tie & (component_of_source == component[graph.targets])
+
+    # A loop in which time passes is fair to timeouts and messages. It must not put off a plain rule either.
+    is_lasting = np.zeros(graph.states, np.bool_)
+    is_lasting[component_of_source[is_in_loop & transitions([rule.timing is Timing.TICK for rule in rules])]] = True
+    for plain in (rules[k] for k in np.unique(rule_of_label)):
+        if plain.kind is RuleKind.RULE and plain.is_fair and plain.timing is Timing.LATE and not plain.expiry:
+            is_of_rule = is_regular & transitions([rule is plain for rule in rules])
+            is_served = np.zeros(graph.states, np.bool_)
+            is_served[component_of_source[is_in_loop & is_of_rule]] = True
+            is_served[component[~_sources(graph, is_of_rule)]] = True
+            is_lasting &= is_served
+    return exists_until(graph.restricted(is_regular), may_end | is_cut_off | is_lasting[component])
+
+
+def _sources(graph: Graph, transitions: BoolArray) -> BoolArray:
+    """Return the states in which one of the transitions begins."""
+    return ~graph.restricted(transitions).terminal

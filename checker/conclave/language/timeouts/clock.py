@@ -1,0 +1,192 @@
+"""The clock of a model with durations: its timers, the ages of its messages, and the variables that hold them.
+
+``semantics/interpreter/clocked_steps.py`` says how steps change these variables. All their numbers count ticks.
+
+A timer counts up, and may expire at any count within its range. Drawing a duration at the start and counting down would
+give the same runs, but with a state for each draw, and with many initial states.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import product
+from typing import Any, NamedTuple
+
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.data.expressions import Expression
+from conclave.language.data.types import Plain, Type
+from conclave.language.steps import Argument
+from conclave.language.timeouts.durations import Duration
+
+CLOCK = "__clock__"
+"""Attribute of a bound model."""
+
+REAL_TIME_RUNS = "_real_time_runs"
+NODE_CLOCK_RUNS = "_node_clock_runs"
+"""Timers of one tick, which are 0 between steps. A step that lets time pass finds those started on whose clocks
+something waits, and whichever it counts down has advanced. So ``tick`` and the faults of drift need to know only of
+``Timer``."""
+
+SLOW_LINKS_LEFT = "_slow_links_left"
+
+NO_DURATION = 0
+"""As the code of a duration: it is invalid, or none is kept."""
+RESTARTED = -1
+"""As the kept duration, until the step ends: ``restart_timer`` was called."""
+
+
+class HiddenVariable(NamedTuple):
+    """``declaration`` tells a symmetry which of the variable's keys are nodes."""
+
+    type: Type
+    declaration: Any
+    initial: Plain = None
+
+
+@dataclass(frozen=True, eq=False)
+class Timeout:
+    """What the timers of one rule share. Its variables are nested maps, with a level for each of ``keys``."""
+
+    rule: Rule
+    most: int
+    """No timer waits longer."""
+    function: Callable[..., Any] | None = None
+    """Computes the duration, if that depends on the state."""
+    can_tie: bool = False
+    can_be_instant: bool = False
+    """Whether its range can begin with 0."""
+    has_deadline: bool = True
+    """False without ``after=``: only fairness makes it expire."""
+
+    @cached_property
+    def keys(self) -> tuple[int, ...]:
+        return timer_keys(self.rule)
+
+    @cached_property
+    def waited(self) -> str:
+        """The time since the timer started; 0 while it is stopped."""
+        return f"_{self.rule.name}_waited"
+
+    @cached_property
+    def kept(self) -> str:
+        """The code of the duration with which the timer started, but only while ``function`` gives another one.
+
+        Thus no initial value depends on other variables, and a duration that stays the same costs no bits.
+        """
+        return f"_{self.rule.name}_duration"
+
+    @cached_property
+    def recent(self) -> str:
+        """The number of instants, this one included, in which another expiry ties with this timer's last."""
+        return f"_{self.rule.name}_recent"
+
+    @property
+    def bits(self) -> int:
+        """The width of each end of a duration in its code. The lowest bit of a code is 1."""
+        return max(self.most.bit_length(), 1)
+
+    def encode(self, duration: Duration) -> int:
+        return 1 | duration.shortest << 1 | duration.longest << 1 + self.bits
+
+    def decode(self, code: int) -> Duration:
+        longest, shortest = divmod(code >> 1, 1 << self.bits)
+        return Duration(shortest, longest)
+
+
+@dataclass(frozen=True, eq=False)
+class RuleTimer:
+    """The timer of a timeout for one choice of its keys."""
+
+    timeout: Timeout
+    arguments: tuple[Argument, ...]
+    duration: Duration | None
+    """None if it depends on the state."""
+    process: Argument | None
+    node: int | None
+    """The index of the node on whose clock it runs; None for real time."""
+
+    @cached_property
+    def indices(self) -> tuple[int, ...]:
+        return indices_of(self.arguments)
+
+    @cached_property
+    def draws(self) -> list[tuple[Argument, ...]]:
+        """The arguments of the rule, for each value of those that it draws when the timer expires."""
+        given = dict(zip(self.timeout.keys, self.arguments, strict=True))
+        choices = (
+            [given[k]] if k in given else [Argument(drawn.name, drawn.type, value) for value in drawn.values()]
+            for k, drawn in enumerate(self.timeout.rule.parameters)
+        )
+        return list(product(*choices))
+
+    def ties_with(self, other: RuleTimer) -> bool:
+        is_own = self.process is not None and other.process is not None and self.process.value == other.process.value
+        return other.timeout.can_tie and other is not self and not is_own
+
+
+@dataclass(frozen=True)
+class TimedLinks:
+    """The variables of a network whose messages must arrive in time. Each is a map from source and target.
+
+    older: for each k below the latency, the messages that have waited more than k ticks. A FIFO link has them at its
+        head, so their number is enough. For an unordered link, it is a bag.
+    stall: how much longer the link may stall.
+    slow_link: the name of the fault.
+    """
+
+    older: tuple[str, ...]
+    stall: str
+    slow_link: str
+
+
+@dataclass(eq=False)
+class Clock:
+    """``resolution`` is the length of a tick in the author's unit."""
+
+    resolution: int
+    latency: int
+    longest_stall: int
+    timeouts: dict[str, Timeout] = field(default_factory=dict)
+    timers: dict[tuple[Plain, ...], RuleTimer] = field(default_factory=dict)
+    """By the name of the method, followed by the values of its keys."""
+    links: dict[str, TimedLinks] = field(default_factory=dict)
+    variables: dict[str, HiddenVariable] = field(default_factory=dict)
+
+    def timer_of(self, rule: Rule, arguments: Sequence[Argument]) -> RuleTimer | None:
+        """Return the timer that expires in a step."""
+        timeout = self.timeouts.get(rule.method)
+        return None if timeout is None else self.timers[rule.method, *(arguments[k].value for k in timeout.keys)]
+
+    def stalled_by(self, rule: Rule) -> str | None:
+        """Return the network, if the rule is the fault of a slow link."""
+        return next((network for network, links in self.links.items() if links.slow_link == rule.name), None)
+
+
+def clock_of(model: Any) -> Clock | None:
+    """Return the clock of a bound model; None if it has no durations, or ``early_timeouts=any`` drops them."""
+    clock: Clock | None = vars(model).get(CLOCK)
+    return clock
+
+
+def timer_keys(rule: Rule) -> tuple[int, ...]:
+    """Return the places of the parameters that tell the timers of a rule apart."""
+    return tuple(k for k, parameter in enumerate(rule.parameters) if not parameter.is_random)
+
+
+def indices_of(arguments: Sequence[Any]) -> tuple[int, ...]:
+    return tuple(argument.type.index(argument.value) for argument in arguments)
+
+
+class TickLength(Expression):
+    """As a member of a class, it lets rules read the length of a tick."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda _: 1, "1")
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        if model is None:
+            return self
+        clock = clock_of(model)
+        return 1 if clock is None else clock.resolution

@@ -1,0 +1,207 @@
+"""Builds the ``Clock`` of a model whose parameters, variables and rules are known."""
+
+from collections.abc import Iterator, Sequence
+from enum import EnumMeta
+from itertools import product
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.classes.marks import mark_value
+from conclave.language.data.domains import Bool, Domain, Map, as_domain
+from conclave.language.data.lifted_bounds import is_counted, is_lifted, uncounted
+from conclave.language.data.sizes import INITIAL_SIZE
+from conclave.language.data.types import IntType, MapType, Type
+from conclave.language.diagnostics.source_positions import as_mistake
+from conclave.language.network import FIFO, Network
+from conclave.language.steps import Argument
+from conclave.language.timeouts.clock import (
+    NODE_CLOCK_RUNS,
+    REAL_TIME_RUNS,
+    SLOW_LINKS_LEFT,
+    Clock,
+    HiddenVariable,
+    RuleTimer,
+    TimedLinks,
+    Timeout,
+    clock_of,
+    timer_keys,
+)
+from conclave.language.timeouts.durations import Duration, PossibleDurations, possible_durations
+from conclave.language.timeouts.parameters import LATENCY, LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.resolution import MAX_TICKS, choose_resolution
+
+_SAMPLED_NUMBERS = 12
+"""The values of an ``int`` from which the common factor is guessed. A back-off has reached its cap by then."""
+
+_SUSPENSIONS = {"resume": "pauses", "stop_hanging": "hangs"}
+"""The steps that let a node go on, with the parameters of their faults."""
+
+_Durations = dict[tuple[Argument, ...], PossibleDurations]
+"""For the keys of each timer of a rule."""
+
+
+def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
+    """Raise ``ModelMistake`` for a duration that is invalid, or too fine."""
+    cls = type(model)
+    declared = [rule for rule in rules if rule.name in cls.rule_names]
+    timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
+    timed = [rule for rule in timeouts if mark_value(cls, rule.name).after is not None]
+    durations = {rule.name: _durations(model, rule, _SAMPLED_NUMBERS) for rule in timed}
+
+    clock = _empty_clock(model, timed, durations)
+    _add_links(clock, model, {rule.name for rule in rules})
+    for rule in timeouts:
+        if rule.name in durations:
+            _add_timeout(clock, model, rule, durations[rule.name])
+        else:
+            is_random = mark_value(cls, rule.name).is_random
+            _add_alike(clock, model, Timeout(rule, 1, can_tie=is_random, has_deadline=False), Duration(1, 1))
+
+    # Heartbeats would pile up without end before a node that is paused for any time.
+    for rule in declared if clock.links else ():
+        if rule.name in _SUSPENSIONS and rule.actor is None and model.parameters.get(_SUSPENSIONS[rule.name]):
+            _add_alike(clock, model, Timeout(rule, clock.longest_stall), Duration(0, clock.longest_stall))
+
+    one_tick = IntType(0, 1, is_timer=True)
+    clock.variables[REAL_TIME_RUNS] = HiddenVariable(one_tick, Bool)
+    if any(timer.node is not None for timer in clock.timers.values()):
+        clock.variables[NODE_CLOCK_RUNS] = HiddenVariable(MapType(_nodes(model), one_tick), Map(cls.Node, Bool))
+    return clock
+
+
+def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
+    keys = [rule.parameters[k] for k in timer_keys(rule)]
+    for key in keys:
+        if not key.type.is_scalar:
+            problem = f"{rule.name} has a timer for each value of {key.name}, but {key.type} is not a simple type"
+            raise ModelMistake(problem, "use Bool, Range, an Enum or Optional of these", rule.position)
+    if rule.actor is not None and rule.parameters[rule.actor].is_random:
+        problem = f"{rule.name} draws the node whose timer it is"
+        raise ModelMistake(problem, "declare that parameter without Uniform, or write by=None", rule.position)
+    return product(*([Argument(key.name, key.type, value) for value in key.values()] for key in keys))
+
+
+def _durations(model: Any, rule: Rule, numbers: int) -> _Durations:
+    after = mark_value(type(model), rule.name).after
+    try:
+        return {
+            keys: possible_durations(model, after, [key.value for key in keys], numbers) for keys in _key_choices(rule)
+        }
+    except Exception as error:
+        raise as_mistake(error, f"the duration of {rule.name}", rule.position) from None
+
+
+def _all(durations: _Durations) -> set[Duration]:
+    return {duration for possible in durations.values() for duration in possible.durations}
+
+
+def _empty_clock(model: Any, rules: Sequence[Rule], durations: dict[str, _Durations]) -> Clock:
+    reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
+    if reads_state and (is_lifted(model) or is_counted(model)):
+        # Such a copy has wider types, but its runs must be those of the original.
+        original = clock_of(type(model)(**uncounted(model.parameters)))
+        assert original is not None
+        return Clock(original.resolution, original.latency, original.longest_stall)
+
+    # A back-off over an ``int`` has no longest duration, so its first few stand for it.
+    longest = [max(duration.longest for duration in _all(_durations(model, rule, INITIAL_SIZE))) for rule in rules]
+    ends = {end for by_keys in durations.values() for duration in _all(by_keys) for end in duration}
+    slowest = rules[longest.index(max(longest))]
+    resolution = choose_resolution(model, ends, max(longest), slowest.position)
+
+    longest += {
+        timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers
+    }.values()
+    stall = model.parameters[LONGEST_STALL] or sum(longest) + resolution
+    return Clock(resolution, model.parameters[LATENCY] // resolution, stall // resolution)
+
+
+def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations) -> None:
+    def in_ticks(duration: Duration) -> Duration:
+        return Duration(duration.shortest // clock.resolution, duration.longest // clock.resolution)
+
+    mark = mark_value(type(model), rule.name)
+    known = set(map(in_ticks, _all(durations)))
+    reads_state = any(possible.reads_state for possible in durations.values())
+    is_guess = not all(possible.is_complete for possible in durations.values()) or (reads_state and is_lifted(model))
+    timeout = Timeout(
+        rule=rule,
+        most=MAX_TICKS if is_guess else max(longest for _, longest in known),
+        function=mark.after if reads_state else None,
+        can_tie=mark.is_random and (reads_state or any(most - least > clock.latency for least, most in known)),
+        can_be_instant=reads_state or any(0 == least < most for least, most in known),
+    )
+    _add_variables(clock, model, timeout)
+    for keys, possible in durations.items():
+        _add_timer(clock, model, timeout, keys, None if reads_state else in_ticks(*possible.durations))
+
+
+def _add_alike(clock: Clock, model: Any, timeout: Timeout, duration: Duration) -> None:
+    """Add a timeout whose timers all have one duration."""
+    _add_variables(clock, model, timeout)
+    for keys in _key_choices(timeout.rule):
+        _add_timer(clock, model, timeout, keys, duration)
+
+
+def _add_timer(
+    clock: Clock, model: Any, timeout: Timeout, keys: tuple[Argument, ...], duration: Duration | None
+) -> None:
+    rule = timeout.rule
+    process = None if rule.actor is None else keys[timeout.keys.index(rule.actor)]
+    nodes = _nodes(model)
+    node = None
+    if process is not None and nodes is not None and process.value in nodes:
+        node = nodes.index(process.value)
+    clock.timers[rule.name, *(key.value for key in keys)] = RuleTimer(timeout, keys, duration, process, node)
+
+
+def _nodes(model: Any) -> Any:
+    declared = getattr(type(model), "Node", None)
+    return model._resolve(as_domain(declared)) if isinstance(declared, Domain | EnumMeta) else None
+
+
+def _add_variables(clock: Clock, model: Any, timeout: Timeout) -> None:
+    rule = timeout.rule
+    domains = mark_value(type(model), rule.name).parameters
+
+    def for_each_timer(most: int) -> HiddenVariable:
+        typ: Type = IntType(0, most)
+        declaration: Any = Bool  # any type that holds no node
+        for k in reversed(timeout.keys):
+            key: Any = rule.parameters[k]
+            typ = MapType(key.type, typ)
+            declaration = Map(domains[key.name], declaration)
+        return HiddenVariable(typ, declaration)
+
+    clock.timeouts[rule.name] = timeout
+    clock.variables[timeout.waited] = for_each_timer(timeout.most)
+    if timeout.function is not None:
+        clock.variables[timeout.kept] = for_each_timer(timeout.encode(Duration(timeout.most, timeout.most)))
+    if timeout.can_tie:
+        clock.variables[timeout.recent] = for_each_timer(clock.latency + 1)
+
+
+def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
+    budget = model.parameters[SLOW_LINKS]
+    clock.variables[SLOW_LINKS_LEFT] = HiddenVariable(IntType(0, max(budget, 0)), Bool, max(budget, 0))
+
+    for name, links in model.networks.items():
+        if links.is_monotonic:
+            continue  # its messages need never arrive
+        slow_link = "slow_link" if len(model.networks) == 1 and "slow_link" not in taken else f"slow_link_{name}"
+        timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in range(clock.latency)), f"_{name}_stall", slow_link)
+        clock.links[name] = timed
+
+        network = model.declared_variables[name]
+        older = _for_each_link(model, name, links.capacity)
+        if links.order is not FIFO:
+            older = HiddenVariable(links.type, network)
+        clock.variables |= dict.fromkeys(timed.older, older)
+        clock.variables[timed.stall] = _for_each_link(model, name, clock.longest_stall if budget else 0)
+
+
+def _for_each_link(model: Any, network: str, most: int) -> HiddenVariable:
+    node = model.networks[network].node
+    declaration: Any = Network(*model.declared_variables[network].ends, carries=None)
+    return HiddenVariable(MapType(node, MapType(node, IntType(0, most))), declaration)

@@ -1,0 +1,163 @@
+"""What ``after=`` says: the durations that a timer can have, in the author's unit.
+
+The length of a tick has to be known before the search, but a duration may depend on the state. Such a function is
+therefore tried on the values of all that it reads. If these are too many, the result is a guess, and the steps check
+each duration that a run really meets.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from itertools import islice, product
+from math import prod
+from numbers import Real
+from types import FunctionType
+from typing import Any, NamedTuple
+
+from conclave.base.errors import ModelMistake
+from conclave.language.data import types
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.read_tracking import Location, TrackedVariables, tracked
+from conclave.language.data.types import Plain, Type
+
+_MAX_STATES = 2000
+"""A function is tried in so many states, which takes about 50 ms. Fewer would more often guess too long a tick."""
+
+
+class Duration(NamedTuple):
+    """A timer may expire after ``shortest``, and must after ``longest``."""
+
+    shortest: int
+    longest: int
+
+
+def parse_duration(value: Any) -> Duration:
+    """Read a number or a pair of numbers. Raise ``ModelMistake``, without a position, if it is no duration."""
+    ends: Sequence[Any] = value if isinstance(value, tuple | list) else (value, value)
+    if len(ends) != 2 or not all(isinstance(end, Real) and not isinstance(end, bool) for end in ends):
+        raise ModelMistake(f"after={value!r} is no duration", "write a number, after=50, or a range, after=(150, 300)")
+
+    shortest, longest = ends
+    shown = f"({shortest}, {longest})" if ends is value else str(value)
+    if shortest % 1 or longest % 1:
+        remedy = "give all durations in a smaller unit, such as milliseconds; a common factor costs nothing"
+        raise ModelMistake(f"after={shown} is not a whole number", remedy)
+    if shortest < 0 or longest < 0:
+        raise ModelMistake(f"after={shown} is negative", "give a duration of 0 or more")
+    if shortest > longest:
+        raise ModelMistake(f"after={shown} is reversed", "write the shortest duration first, then the longest")
+    return Duration(int(shortest), int(longest))
+
+
+@dataclass
+class PossibleDurations:
+    """The durations of one timer. ``is_complete``: it can have no other."""
+
+    durations: set[Duration] = field(default_factory=set)
+    reads_state: bool = False
+    is_complete: bool = True
+
+
+def possible_durations(model: Any, after: Any, arguments: Sequence[Plain], numbers: int) -> PossibleDurations:
+    """Evaluate ``after=`` for one timer. An ``int`` that it reads takes the values below ``numbers``.
+
+    An error is raised only if it does not depend on the state: otherwise, no run may ever get there.
+    """
+    if isinstance(after, tuple | list):
+        return PossibleDurations({parse_duration([evaluate(end, model.parameters) for end in after])})
+    if not isinstance(after, FunctionType):
+        return PossibleDurations({parse_duration(evaluate(after, model.parameters))})
+
+    def compute() -> Duration:
+        return parse_duration(after(model, *arguments))
+
+    found = _in_all_states(model, compute, numbers)
+    if not found.durations:
+        compute()  # it fails in every state
+    return found
+
+
+def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: int) -> PossibleDurations:
+    found = PossibleDurations()
+    reads: set[Location] = set()
+    first_state = model._state
+
+    # Other values may lead the function to other variables, so go on until it reads nothing new.
+    while True:
+        varied = sorted(reads)
+        read_types = [_type_at(model, location) for location in varied]
+        samples = [list(islice(_sample(typ, numbers), _MAX_STATES + 1)) for typ in read_types]
+        for values in islice(product(*samples), _MAX_STATES):
+            state = dict(first_state)
+            for (name, *indices), value in zip(varied, values, strict=True):
+                state[name] = with_entry(state[name], indices, value)
+            vars(model)["_state"] = _tracking(model, state, reads)
+            with suppress(Exception):
+                found.durations.add(compute())
+        if len(reads) == len(varied):
+            break
+
+    vars(model)["_state"] = first_state
+    found.reads_state = bool(reads)
+    found.is_complete = all(map(_is_listed, read_types)) and prod(map(len, samples)) <= _MAX_STATES
+    return found
+
+
+def _tracking(model: Any, state: dict[str, Plain], reads: set[Location]) -> TrackedVariables:
+    variables = TrackedVariables(
+        {name: tracked(typ, state[name], (name,), reads) for name, typ in model.variables.items()}
+    )
+    variables.types = model.variables
+    variables.reads = reads
+    variables.accessed = set()
+    return variables
+
+
+def _type_at(model: Any, location: Location) -> Any:
+    typ = model.variables[location[0]]
+    for _ in location[1:]:
+        typ = typ.element_type
+    return typ
+
+
+def _is_listed(typ: Type) -> bool:
+    """Return whether ``_sample`` yields all values of a type."""
+    if isinstance(typ, types.RecordType):
+        return all(map(_is_listed, typ.types))
+    if isinstance(typ, types.OptionalType | types.MapType | types.SetType):
+        return _is_listed(typ.element_type)
+    return typ.is_scalar and not isinstance(typ, types.CounterType) and not getattr(typ, "is_open", False)
+
+
+def _sample(typ: Type, numbers: int) -> Iterator[Plain]:
+    """Yield values of a type. They do not depend on open sizes, since the length of a tick must not."""
+    if isinstance(typ, types.MapType):
+        yield from product(islice(_sample(typ.element_type, numbers), _MAX_STATES + 1), repeat=len(typ.keys))
+    elif _is_listed(typ):
+        yield from typ.values()
+    elif isinstance(typ, types.RecordType):
+        yield from product(*(islice(_sample(part, numbers), _MAX_STATES) for part in typ.types))
+    elif isinstance(typ, types.OptionalType):
+        yield None
+        yield from _sample(typ.element_type, numbers)
+    elif isinstance(typ, types.FifoType | types.BagType):
+        yield from ((typ.element_type.first,) * length for length in range(numbers))
+    elif typ.is_scalar:
+        yield from range(numbers)
+    else:
+        yield typ.first
+
+
+def entry(value: Plain, indices: Sequence[int]) -> Plain:
+    """Return an entry of nested maps."""
+    for index in indices:
+        value = value[index]
+    return value
+
+
+def with_entry(value: Plain, indices: Sequence[int], new: Plain) -> Plain:
+    """Return nested maps with one entry replaced."""
+    if not indices:
+        return new
+    k = indices[0]
+    return (*value[:k], with_entry(value[k], indices[1:], new), *value[k + 1 :])

@@ -1,0 +1,55 @@
+"""Chooses the length of a tick: the greatest common factor of all durations, so that their unit costs nothing."""
+
+from collections.abc import Collection
+from itertools import count
+from math import gcd
+from typing import Any
+
+from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.timeouts.parameters import AUTOMATIC, LATENCY, LONGEST_STALL, RESOLUTION
+
+MAX_TICKS = 1000
+"""A duration of more ticks is refused, unless the user gives the resolution. Three such timers have 10^9 values."""
+
+_MANY_TICKS = 100
+"""A duration of more ticks gets a warning. It is affordable only while the timers keep in step."""
+
+_PROPOSED_TICKS = 12
+"""Rounder durations have at most so many ticks."""
+
+
+def choose_resolution(model: Any, durations: Collection[int], longest: int, position: Position | None) -> int:
+    """Return the length of a tick in the author's unit. ``position`` is that of the ``longest`` timeout."""
+    parameters = model.parameters
+    numbers = {*durations, parameters[LATENCY], parameters[LONGEST_STALL]}
+    if hasattr(type(model), "spend_drift"):
+        numbers.add(max(parameters["drift"], 0))
+    if model._timers:
+        numbers.add(1)  # rules compute with the value of a ``Timer``, so it has to take every number
+    common = gcd(*numbers) or 1
+
+    given: int = parameters[RESOLUTION]
+    if given != AUTOMATIC:
+        if common % given:
+            raise UsageError(f"{RESOLUTION}={given} does not divide all durations: give a factor of {common}")
+        return given
+
+    longest = max(longest, parameters[LATENCY])
+    ticks = longest // common
+    if ticks > _MANY_TICKS:
+        problem = f"the durations may be too fine to search: {longest} takes {ticks} ticks of {common}"
+        advice = "a Timer counts every unit, so choose a larger unit" if model._timers else _rounder(numbers, longest)
+        remedy = f"{advice}; or give {RESOLUTION}={common} to keep them"
+        if ticks > MAX_TICKS:
+            raise ModelMistake(problem, remedy, position)
+        warn(model, ModelWarning("fine durations", problem, remedy, position))
+    return common
+
+
+def _rounder(numbers: Collection[int], longest: int) -> str:
+    steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
+    step = next(step for step in steps if longest <= _PROPOSED_TICKS * step)
+    uneven = sorted(number for number in numbers if number % step and number <= longest)
+    changes = ", ".join(f"{max(round(number / step), 1) * step} for {number}" for number in uneven)
+    return f"round them to multiples of {step} ({changes})"

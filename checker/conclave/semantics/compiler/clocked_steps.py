@@ -1,0 +1,313 @@
+"""Adds the clock of a model with durations to compiled steps.
+
+``semantics/interpreter/clocked_steps.py`` is the reference, and defines the terms. The compiler calls ``begin`` before
+the method of a step, ``end`` after it, and ``update`` on the result. Whether a message is due depends on the guards of
+other steps, so ``with_deadlines`` adds that when all are compiled.
+"""
+
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property, reduce
+from typing import Any
+
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.model import Model, Rule, RuleAction
+from conclave.language.network import FIFO
+from conclave.language.params import UNLIMITED
+from conclave.language.rules import Timing
+from conclave.language.steps import Argument
+from conclave.language.timeouts.clock import NO_DURATION, RESTARTED, SLOW_LINKS_LEFT, Clock, RuleTimer, indices_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.compiler.context import Cells, Context
+from conclave.semantics.compiler.environment import is_stalled
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.packing import bag_add, bag_remove, unpack
+from conclave.semantics.compiler.queues import size_of
+from conclave.semantics.compiler.symbolic_values import Place, Value
+from conclave.semantics.compiler.timer_conditions import TimerConditions, passes_guards
+from conclave.semantics.compiler.typed_values import constant
+from conclave.semantics.interpreter.clocked_steps import Link, clock_variable, must_be_received
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Instance
+
+
+class ClockedSteps:
+    def __init__(self, model: Model, clock: Clock, cells: Cells, evaluator: Callable[[Context], Evaluator]) -> None:
+        self._model = model
+        self._clock = clock
+        self._cells = cells
+        self._terms = cells.terms
+        self._evaluator = evaluator
+        self._timers = list(clock.timers.values())
+        self._conditions = TimerConditions(clock, evaluator)
+        self._due: dict[tuple[str, Link], dict[Hashable, Expr]] = {}
+        """For each link and each step that receives from it, the condition that it can take a due message."""
+
+    @cached_property
+    def _zero(self) -> Expr:
+        return self._terms.int(0)
+
+    def _place(self, name: str, indices: Sequence[int]) -> Place:
+        place: Any = self._cells.places[name]
+        for index in indices:
+            element = place.type.element_type
+            place = place.part(element, index * len(element.leaves), name)
+        return Place(*place)
+
+    def _cell(self, name: str, indices: Sequence[int]) -> int:
+        return self._place(name, indices).rows[0][0]
+
+    def _old(self, context: Context, name: str, indices: Sequence[int]) -> Expr:
+        return self._cells.read(self._cell(name, indices), context.used)
+
+    # Guards.
+
+    def begin(self, context: Context, rule: Rule, arguments: Sequence[Argument] | None) -> None:
+        """Add the guards of the clock. Without ``arguments``, leave out those that depend on them."""
+        terms = self._terms
+        if rule.timing is Timing.TICK:
+            context.guard(terms.not_(self._has_due_timer(context)))
+            for node, waits in self.waiting_clocks(context).items():
+                context.put(self._cell(*clock_variable(node)), terms.number(waits))
+        if arguments is None:
+            return
+
+        if (network := self._clock.stalled_by(rule)) is not None:
+            context.guard(self._has_message(context, network, indices_of(arguments)))
+            context.guard(terms.not_(self._has_due_timer(context)))
+        timer = self._clock.timer_of(rule, arguments)
+        if timer is not None and rule.expiry is not None:
+            context.guard(self._expires(context, timer, rule.expiry))
+
+    def end(
+        self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None, step: Hashable
+    ) -> None:
+        """``message`` is the code of the one that the step takes from an unordered link."""
+        terms = self._terms
+        timer = self._clock.timer_of(rule, arguments)
+        if timer is not None and timer.duration is None:
+            context.check(terms.truth(self._code(context, timer)), "the duration is invalid", rule.position)
+
+        if rule.network is not None and must_be_received(self._clock, rule):
+            link = indices_of(arguments[1::-1])
+            is_due = terms.and_(passes_guards(context), self._is_due(context, rule.network, link, message))
+            self._due.setdefault((rule.network, link), {})[step] = is_due
+
+    def with_deadlines(self, step: Instance) -> Instance:
+        """Let time wait for the messages that are due, and offer their links the fault."""
+        terms = self._terms
+        rule = self._model.rules[step.rule]
+        network = self._clock.stalled_by(rule)
+        if rule.timing is not Timing.TICK and network is None:
+            return step
+
+        due = {link: terms.or_(*conditions.values()) for link, conditions in self._due.items()}
+        if network is None:
+            is_allowed = terms.not_(terms.or_(*due.values()))
+        else:
+            is_allowed = due.get((network, indices_of(step.arguments)), terms.false)
+            if self._model.parameters[SLOW_LINKS] != UNLIMITED:
+                left = self._cells.read(self._cell(SLOW_LINKS_LEFT, ()), set())
+                needed = reduce(terms.add, map(terms.number, due.values()), self._zero)
+                is_allowed = terms.and_(is_allowed, terms.le(needed, left))
+        return replace(step, guard=terms.and_(step.guard, is_allowed))
+
+    def _code(self, context: Context, timer: RuleTimer) -> Expr:
+        kept = self._old(context, timer.timeout.kept, timer.indices)
+        return self._terms.ite(self._terms.truth(kept), kept, self._conditions.fresh_code_before(timer, context))
+
+    def _duration(self, context: Context, timer: RuleTimer) -> tuple[Expr, Expr]:
+        terms = self._terms
+        if timer.duration is not None:
+            return terms.int(timer.duration.shortest), terms.int(timer.duration.longest)
+        code = self._code(context, timer)
+        bits = timer.timeout.bits
+        return terms.extract(code, 1, bits), terms.extract(code, 1 + bits, bits)
+
+    def _is_random(self, context: Context, timer: RuleTimer) -> Expr:
+        terms = self._terms
+        if not timer.timeout.can_tie or not timer.timeout.has_deadline:
+            return terms.bool(timer.timeout.can_tie)
+        shortest, longest = self._duration(context, timer)
+        return terms.lt(terms.int(self._clock.latency), terms.sub(longest, shortest))
+
+    def _expires(self, context: Context, timer: RuleTimer, expiry: Expiry) -> Expr:
+        terms = self._terms
+        shortest, longest = self._duration(context, timer)
+        waited = self._old(context, timer.timeout.waited, timer.indices)
+        is_early = terms.lt(waited, shortest)
+        if expiry is Expiry.EARLY:
+            return is_early
+
+        rivals = filter(timer.ties_with, self._timers)
+        recent = (terms.truth(self._old(context, rival.timeout.recent, rival.indices)) for rival in rivals)
+        is_tie = terms.and_(self._is_random(context, timer), terms.or_(*recent))
+        is_instant = terms.and_(terms.eq(shortest, self._zero), terms.eq(waited, self._zero), terms.truth(longest))
+        return terms.and_(
+            terms.not_(is_early),
+            is_tie if expiry.is_tie else terms.not_(is_tie),
+            is_instant if expiry.is_instant else terms.not_(is_instant),
+        )
+
+    def _has_due_timer(self, context: Context) -> Expr:
+        terms = self._terms
+        due = []
+        for timer in self._timers:
+            if not timer.timeout.has_deadline:
+                continue
+            _, longest = self._duration(context, timer)
+            is_over = terms.le(longest, self._old(context, timer.timeout.waited, timer.indices))
+            is_suspended = terms.false
+            if timer.process is not None:
+                process = constant(terms, timer.process.type, timer.process.value)
+                is_suspended = is_stalled(self._evaluator(context), process, timer.timeout.rule.may_hang)
+            due.append(terms.and_(is_over, self._conditions.runs_before(timer, context), terms.not_(is_suspended)))
+        return terms.or_(*due)
+
+    def _has_message(self, context: Context, network: str, link: Link) -> Expr:
+        messages = context.load(self._place(network, link))
+        return self._terms.lt(self._zero, size_of(self._evaluator(context), messages))
+
+    def _is_due(self, context: Context, network: str, link: Link, message: Expr | None) -> Expr:
+        terms = self._terms
+        links = self._clock.links[network]
+        is_flowing = terms.eq(self._old(context, links.stall, link), self._zero)
+        if not links.older:
+            return is_flowing
+
+        place = self._place(links.older[-1], link)
+        oldest = Value(place.type, tuple(self._cells.read(cell, context.used) for cell in place.rows[0]))
+        is_old = terms.truth(oldest.leaf) if message is None else bag_remove(terms, oldest, message)[1]
+        return terms.and_(is_flowing, is_old)
+
+    def waiting_clocks(self, context: Context) -> dict[int | None, Expr]:
+        """Return, for real time and the clock of each node, the condition that something waits on it before a step."""
+        terms = self._terms
+        waits: dict[int | None, list[Expr]] = {None: []}
+        for timer in self._timers:
+            waits.setdefault(timer.node, []).append(self._conditions.runs_before(timer, context))
+
+        waits[None] += (terms.truth(self._cells.read(cell, context.used)) for cell in self._countdowns())
+        for network, links in self._clock.links.items():
+            if links.older:
+                pairs = zip(self._all_old(context, links.older[-1]), self._in_transit(context, network), strict=True)
+                waits[None] += (terms.not_(terms.eq(oldest, present)) for oldest, present in pairs)
+        return {node: terms.or_(*conditions) for node, conditions in waits.items()}
+
+    def _countdowns(self) -> Iterator[int]:
+        names = [timeout.recent for timeout in self._clock.timeouts.values() if timeout.can_tie]
+        names += [links.stall for links in self._clock.links.values()]
+        return (cell for name in names for cell in self._cells.places[name].rows[0])
+
+    def _all_old(self, context: Context, name: str) -> list[Expr]:
+        return [self._cells.read(cell, context.used) for cell in self._cells.places[name].rows[0]]
+
+    def _in_transit(self, context: Context, network: str) -> list[Expr]:
+        links = self._model.networks[network]
+        cells = self._all_old(context, network)
+        if links.order is not FIFO:
+            return cells
+        lengths = list(map(self._terms.length, cells))
+        assert all(length.high <= links.capacity for length in lengths), "the ages of messages need bounded links"
+        return lengths
+
+    # Updates.
+
+    def update(self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None) -> None:
+        """Add what a finished step does to the clock."""
+        if context.enabled is self._terms.false:
+            return
+        if rule.timing is Timing.TICK:
+            self._pass_time(context)
+        if (network := self._clock.stalled_by(rule)) is not None:
+            stall = self._cell(self._clock.links[network].stall, indices_of(arguments))
+            context.put(stall, self._terms.int(self._clock.longest_stall))
+        if rule.network in self._clock.links:
+            self._update_link(context, rule, indices_of(arguments[1::-1]), message)
+
+        expired = self._clock.timer_of(rule, arguments)
+        for timer in self._timers:
+            self._update_timer(context, timer, has_expired=timer is expired)
+        if expired is not None and expired.timeout.can_tie and rule.expiry is not Expiry.EARLY:
+            recent = self._cell(expired.timeout.recent, expired.indices)
+            context.put(recent, self._terms.int(self._clock.latency + 1), self._is_random(context, expired))
+
+    def _pass_time(self, context: Context) -> None:
+        terms = self._terms
+        advances = {}
+        for node, waits in self.waiting_clocks(context).items():
+            # Which clocks a step counts down depends on its arguments alone. Advancing an idle one changes nothing.
+            cell = self._cell(*clock_variable(node))
+            advances[node] = context.current(cell) is not terms.number(waits)
+            context.put(cell, self._zero)
+
+        for timer in self._timers:
+            if advances[timer.node]:
+                waited = self._old(context, timer.timeout.waited, timer.indices)
+                _, longest = self._duration(context, timer)
+                counts = terms.and_(self._conditions.runs_before(timer, context), terms.lt(waited, longest))
+                context.put(self._cell(timer.timeout.waited, timer.indices), terms.add(waited, terms.int(1)), counts)
+        if not advances[None]:
+            return
+
+        for cell in self._countdowns():
+            self._count_down(context, cell)
+        for network, links in self._clock.links.items():
+            for k, name in enumerate(links.older):
+                younger = self._all_old(context, links.older[k - 1]) if k else self._in_transit(context, network)
+                for cell, value in zip(self._cells.places[name].rows[0], younger, strict=True):
+                    context.put(cell, value)
+
+    def _count_down(self, context: Context, cell: int) -> None:
+        left = context.current(cell)
+        context.put(cell, self._terms.sub(left, self._terms.int(1)), self._terms.truth(left))
+
+    def _update_link(self, context: Context, rule: Rule, link: Link, message: Expr | None) -> None:
+        assert rule.network is not None
+        terms = self._terms
+        links = self._clock.links[rule.network]
+        network = self._model.networks[rule.network]
+        stall = self._cell(links.stall, link)
+        if rule.action is RuleAction.METHOD:
+            context.put(stall, self._zero)
+        elif rule.action is RuleAction.LOSE:
+            context.put(stall, self._zero, terms.not_(self._has_message(context, rule.network, link)))
+
+        is_copied = rule.action is RuleAction.DUPLICATE
+        for name in links.older:
+            place = self._place(name, link)
+            older = context.load(place)
+            if message is not None:
+                changed, is_older = bag_remove(terms, older, message)
+                if is_copied:
+                    changed, _ = bag_add(terms, older, unpack(terms, network.carries, message))
+                for cell, slot in zip(place.rows[0], changed.leaves, strict=True):
+                    context.put(cell, slot, is_older)
+            elif is_copied:
+                is_older = terms.between(1, older.leaf, network.capacity - 1)
+                context.put(place.rows[0][0], terms.add(older.leaf, terms.int(1)), is_older)
+            else:
+                self._count_down(context, place.rows[0][0])
+
+    def _update_timer(self, context: Context, timer: RuleTimer, has_expired: bool) -> None:
+        terms = self._terms
+        conditions = self._conditions
+        has_run = conditions.runs_before(timer, context)
+        is_reset = terms.true
+        if not has_expired:
+            runs = conditions.runs_after(timer, context)
+            is_reset = terms.false if runs is has_run else terms.and_(has_run, terms.not_(runs))
+        if is_reset is not terms.false:
+            context.put(self._cell(timer.timeout.waited, timer.indices), self._zero, is_reset)
+        if timer.duration is not None:
+            return
+
+        kept = self._cell(timer.timeout.kept, timer.indices)
+        nothing = terms.int(NO_DURATION)
+        starts_anew = terms.or_(is_reset, terms.eq(context.current(kept), terms.int(RESTARTED)))
+        fresh = conditions.fresh_code_after(timer, context)
+        has_changed = terms.not_(terms.eq(fresh, conditions.fresh_code_before(timer, context)))
+        started_with = self._code(context, timer)
+        to_keep = terms.ite(terms.eq(started_with, fresh), nothing, started_with)
+        goes_on = terms.ite(terms.and_(has_run, has_changed), to_keep, self._cells.read(kept, context.used))
+        context.put(kept, terms.ite(starts_anew, nothing, goes_on))

@@ -1,0 +1,127 @@
+"""Whether a timer runs, and how long, as expressions over the state before or after a step.
+
+A guard may stand anywhere in a timeout or its helpers. So the whole method is executed in a context of its own, of
+which only the condition is kept. Most steps leave most timers alone, and reuse the condition of the state before.
+"""
+
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, NamedTuple
+
+from conclave.base.errors import Disabled
+from conclave.language.timeouts.clock import NO_DURATION, Clock, RuleTimer
+from conclave.semantics.compiler.context import Context
+from conclave.semantics.compiler.environment import is_up
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.execute import execute_function
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import is_sequence
+from conclave.semantics.compiler.symbolic_values import SelfReference, Value
+from conclave.semantics.compiler.typed_values import as_rule_value, constant, integer
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.transitions.expr import Expr, cells_in
+
+_Question = Callable[[RuleTimer, Context], Expr]
+
+
+class _Answer(NamedTuple):
+    """An expression over the state before a step, the cells in it, and the constants on which it relies."""
+
+    value: Expr
+    cells: frozenset[int]
+    used: set[int]
+
+
+def passes_guards(context: Context) -> Expr:
+    """Return the condition that no guard disables an unfinished step. Python stops at an error before a guard."""
+    terms = context.terms
+    errors = (check for check in context.checks if not check.is_assertion)
+    before_a_guard = (check for check in errors if terms.and_(check.guard, context.enabled) is not check.guard)
+    failures = (terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in before_a_guard)
+    return terms.or_(context.enabled, *failures)
+
+
+class TimerConditions:
+    """Each method adds the constants on which its result relies to those of ``step``."""
+
+    def __init__(self, clock: Clock, evaluator: Callable[[Context], Evaluator]) -> None:
+        self._clock = clock
+        self._evaluator = evaluator
+        self._answers: dict[tuple[_Question, RuleTimer], _Answer] = {}
+
+    def runs_before(self, timer: RuleTimer, step: Context) -> Expr:
+        return self._before(self._runs, timer, step).value
+
+    def runs_after(self, timer: RuleTimer, step: Context) -> Expr:
+        return self._after(self._runs, timer, step)
+
+    def fresh_code_before(self, timer: RuleTimer, step: Context) -> Expr:
+        return self._before(self._fresh_code, timer, step).value
+
+    def fresh_code_after(self, timer: RuleTimer, step: Context) -> Expr:
+        return self._after(self._fresh_code, timer, step)
+
+    def _before(self, question: _Question, timer: RuleTimer, step: Context) -> _Answer:
+        answer = self._answers.get((question, timer))
+        if answer is None or not answer.used <= step.cells.constants.keys():
+            state = Context(step.cells, writable=False)
+            value = question(timer, state)
+            answer = self._answers[question, timer] = _Answer(value, cells_in([value]), state.used)
+        step.used |= answer.used
+        return answer
+
+    def _after(self, question: _Question, timer: RuleTimer, step: Context) -> Expr:
+        # If the step changes a constant that the answer uses, the compiler drops it, and asks again.
+        answer = self._before(question, timer, step)
+        return answer.value if answer.cells.isdisjoint(step.changes) else question(timer, step)
+
+    def _beside(self, state: Context, writable: bool) -> Evaluator:
+        """Return an evaluator that starts from a state, and leaves it unchanged."""
+        context = Context(state.cells, writable, defer_range_checks=True)
+        context.changes = dict(state.changes)
+        context.used = state.used
+        return self._evaluator(context)
+
+    def _runs(self, timer: RuleTimer, state: Context) -> Expr:
+        terms = state.terms
+        rule = timer.timeout.rule
+        conditions = []
+        for arguments in timer.draws:
+            evaluator = self._beside(state, writable=True)
+            values = [constant(terms, argument.type, argument.value) for argument in arguments]
+            with suppress(Disabled):
+                if rule.actor is not None:
+                    evaluator.context.guard(is_up(evaluator, values[rule.actor]))
+                passed = [as_rule_value(terms, value) for value in values]
+                execute_function(evaluator, rule.function, [SelfReference(), *passed], {}, rule.position)
+            conditions.append(passes_guards(evaluator.context))
+        return terms.or_(*conditions)
+
+    def _fresh_code(self, timer: RuleTimer, state: Context) -> Expr:
+        terms = state.terms
+        timeout = timer.timeout
+        assert timeout.function is not None
+        node = lower(timeout.function)
+        evaluator = self._beside(state, writable=False)
+
+        def encode(duration: Any) -> Value:
+            ends = to_list(evaluator, duration, node).items if is_sequence(duration) else (duration, duration)
+            if len(ends) != 2:
+                raise node.refuse("this is no duration", "return a number, or the shortest and the longest")
+            shortest, longest = (evaluator.number(end, node) for end in ends)
+
+            tick = terms.int(self._clock.resolution)
+            is_valid = terms.and_(
+                terms.le(terms.int(0), shortest),
+                terms.le(shortest, longest),
+                terms.le(longest, terms.int(timeout.most * self._clock.resolution)),
+                *(terms.eq(terms.mod(end, tick), terms.int(0)) for end in (shortest, longest)),
+            )
+            ticks = (terms.narrow(terms.floordiv(end, tick), 0, timeout.most) for end in (shortest, longest))
+            code = terms.concat([(terms.int(1), 1), *((end, timeout.bits) for end in ticks)])
+            return integer(terms.ite(is_valid, code, terms.int(NO_DURATION)))
+
+        keys = [as_rule_value(terms, constant(terms, key.type, key.value)) for key in timer.arguments]
+        result = execute_function(evaluator, timeout.function, [SelfReference(), *keys], {}, timeout.rule.position)
+        code = evaluator.number(evaluator.map_cases(evaluator.snapshot(result, node), encode, node), node)
+        return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)

@@ -1,0 +1,340 @@
+"""The reference semantics of durations. ``semantics/compiler/clocked_steps.py`` says the same in expressions.
+
+A timer *runs* if its process is up and its guard holds, even if the step would then fail or pass a bound. It is *due*
+when it has waited its longest duration. A message is due when it has waited the latency, unless its link stalls.
+
+* A timeout expires from its shortest duration on, or earlier as a fault.
+* Time does not pass while a due timeout or message can be taken.
+* A link stalls only if time can then pass, given the slow links that are left. An earlier stall would add states and no
+  behavior, since the messages of an instant are received in every order anyway.
+* After each step, the timers that it has stopped are reset, and the others keep the durations with which they started.
+
+``language/timeouts/clock.py`` describes the variables.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+from typing import Any
+
+from conclave.base.errors import Disabled, ModelFault, ModelMistake
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.model_state import sent_messages
+from conclave.language.data.types import Plain
+from conclave.language.model import Model, Rule, RuleAction, State
+from conclave.language.network import FIFO
+from conclave.language.params import UNLIMITED
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.steps import Step
+from conclave.language.timeouts.clock import (
+    NO_DURATION,
+    NODE_CLOCK_RUNS,
+    REAL_TIME_RUNS,
+    RESTARTED,
+    SLOW_LINKS_LEFT,
+    Clock,
+    RuleTimer,
+    indices_of,
+)
+from conclave.language.timeouts.durations import Duration, entry, parse_duration, with_entry
+from conclave.language.timeouts.parameters import RESOLUTION, SLOW_LINKS
+from conclave.semantics.interpreter.timed_steps import Attempt, Steps
+
+Link = tuple[int, ...]
+"""The indices of a source and a target."""
+
+
+def must_be_received(clock: Clock, rule: Rule) -> bool:
+    """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait at all."""
+    return rule.network in clock.links and rule.kind is RuleKind.RECEIVE and rule.is_fair and rule.timing is Timing.LATE
+
+
+class ClockedSteps:
+    """Adds the clock to the steps of an interpreter.
+
+    attempt: executes a step without the clock, and returns its obstacle.
+    attempt_awake: the same, as if no node were paused.
+    evaluate: calls a function of the model in a state.
+    """
+
+    def __init__(
+        self,
+        model: Model,
+        clock: Clock,
+        steps: Steps,
+        attempt: Attempt,
+        attempt_awake: Attempt,
+        evaluate: Callable[[Callable[[Any], Any], State], Any],
+    ) -> None:
+        self.model = model
+        self.clock = clock
+        self.steps = steps
+        self.attempt = attempt
+        self.attempt_awake = attempt_awake
+        self.evaluate = evaluate
+        self._rules = {rule.name: rule for rule in model.rules}
+        self._last: Moment | None = None
+
+    def moment(self, state: State) -> "Moment":
+        # The steps of a state are usually tried in a row. Comparing values would disturb a proof by linear numbers.
+        if self._last is None or self._last.state is not state:
+            self._last = Moment(self, tuple(state))
+        return self._last
+
+    def obstacle(self, state: State, step: Step) -> Exception | None:
+        """Like ``Interpreter.obstacle``."""
+        rule = self._rules[step.rule]
+        before = self.moment(state)
+        expired = self.clock.timer_of(rule, step.arguments)
+        if not self._allows(before, rule, step, expired):
+            self.model.load(state)
+            return Disabled()
+
+        obstacle = self.attempt(self.start_of(state, step), step)
+        if obstacle is not None:
+            return obstacle
+        after = Moment(self, self.model.dump())
+        sent = list(sent_messages(self.model))  # asking whether a timer runs overwrites these
+
+        if expired is not None and expired.duration is None and before.code(expired) == NO_DURATION:
+            return before.duration_error(expired)
+        if rule.timing is Timing.TICK:
+            self._pass_time(before, after)
+        self._update_link(after, rule, step)
+        for timer in self.clock.timers.values():
+            self._update_timer(before, after, timer, has_expired=timer is expired)
+        if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
+            after.write(expired.timeout.recent, expired.indices, self.clock.latency + 1)
+
+        self.model.load(tuple(after.values.values()))
+        sent_messages(self.model)[:] = sent
+        return None
+
+    def start_of(self, state: State, step: Step) -> State:
+        """Return the state in which the method of a step begins. See ``REAL_TIME_RUNS``."""
+        if self._rules[step.rule].timing is not Timing.TICK:
+            return state
+        start = Moment(self, state)
+        for node in self.moment(state).waiting_clocks:
+            start.write(*clock_variable(node), 1)
+        return tuple(start.values.values())
+
+    def _allows(self, now: "Moment", rule: Rule, step: Step, timer: RuleTimer | None) -> bool:
+        if timer is not None and rule.expiry is not None:
+            return now.expiry(timer) is rule.expiry
+        if rule.timing is Timing.TICK:
+            return not now.due_links and not now.has_due_timer
+
+        network = self.clock.stalled_by(rule)
+        if network is None:
+            return True
+        if self.model.parameters[SLOW_LINKS] != UNLIMITED and not now.values[SLOW_LINKS_LEFT] >= len(now.due_links):
+            return False
+        return (network, indices_of(step.arguments)) in now.due_links and not now.has_due_timer
+
+    def _pass_time(self, before: "Moment", after: "Moment") -> None:
+        advanced = {node for node in before.waiting_clocks if after.read(*clock_variable(node)) == 0}
+        for node in before.waiting_clocks:
+            after.write(*clock_variable(node), 0)
+
+        for timer in self.clock.timers.values():
+            if timer.node in advanced and before.runs(timer) and before.waited(timer) < before.duration(timer).longest:
+                after.write(timer.timeout.waited, timer.indices, before.waited(timer) + 1)
+        if None not in advanced:
+            return
+
+        for name, indices in before.countdowns():
+            after.write(name, indices, before.read(name, indices) - 1)
+        for network, links in self.clock.links.items():
+            younger = [before.in_transit(network), *(before.values[name] for name in links.older)]
+            after.values.update(zip(links.older, younger, strict=False))
+
+    def _update_link(self, after: "Moment", rule: Rule, step: Step) -> None:
+        if (network := self.clock.stalled_by(rule)) is not None:
+            after.write(self.clock.links[network].stall, indices_of(step.arguments), self.clock.longest_stall)
+        if rule.network is None or rule.network not in self.clock.links:
+            return
+
+        target, source, message = step.arguments[:3]
+        link = indices_of((source, target))
+        links = self.clock.links[rule.network]
+        if rule.action is RuleAction.METHOD or not after.read(rule.network, link):
+            after.write(links.stall, link, 0)
+
+        # Of equal messages, the step is about the oldest. That leaves the others the most time.
+        is_copied = rule.action is RuleAction.DUPLICATE
+        for name in links.older:
+            older = after.read(name, link)
+            if isinstance(older, int) and older > 0:
+                capacity = self.model.networks[rule.network].capacity
+                after.write(name, link, min(older + 1, capacity) if is_copied else older - 1)
+            elif isinstance(older, tuple) and message.value in older:
+                k = older.index(message.value)
+                copies = (message.value, message.value) if is_copied else ()
+                after.write(name, link, (*older[:k], *copies, *older[k + 1 :]))
+
+    def _update_timer(self, before: "Moment", after: "Moment", timer: RuleTimer, has_expired: bool) -> None:
+        timeout = timer.timeout
+        if timer.duration is not None and after.waited(timer) == 0:
+            return
+
+        is_reset = has_expired or (not after.runs(timer) and before.runs(timer))
+        if is_reset:
+            after.write(timeout.waited, timer.indices, 0)
+        if timer.duration is not None:
+            return
+
+        if is_reset or after.read(timeout.kept, timer.indices) == RESTARTED:
+            after.write(timeout.kept, timer.indices, NO_DURATION)
+        elif before.runs(timer) and after.fresh_code(timer) != before.fresh_code(timer):
+            started_with = before.code(timer)
+            is_current = started_with == after.fresh_code(timer)
+            after.write(timeout.kept, timer.indices, NO_DURATION if is_current else started_with)
+
+
+def clock_variable(node: int | None) -> tuple[str, tuple[int, ...]]:
+    """Return where it is noted that the clock of a node runs, or real time."""
+    return (REAL_TIME_RUNS, ()) if node is None else (NODE_CLOCK_RUNS, (node,))
+
+
+class Moment:
+    """The clock in one state. ``write`` changes ``values``, but not the ``state`` in which guards are asked."""
+
+    def __init__(self, steps: ClockedSteps, state: State) -> None:
+        self._steps = steps
+        self._clock = steps.clock
+        self._model = steps.model
+        self.state = state
+        self.values: dict[str, Plain] = dict(zip(steps.model.variables, state, strict=True))
+        self._runs: dict[RuleTimer, bool] = {}
+
+    def read(self, name: str, indices: Sequence[int]) -> Plain:
+        return entry(self.values[name], indices)
+
+    def write(self, name: str, indices: Sequence[int], value: Plain) -> None:
+        self.values[name] = with_entry(self.values[name], indices, value)
+
+    # Timers.
+
+    def runs(self, timer: RuleTimer) -> bool:
+        if timer not in self._runs:
+            self._runs[timer] = self._is_enabled(timer, self._steps.attempt_awake)
+        return self._runs[timer]
+
+    def _is_enabled(self, timer: RuleTimer, attempt: Attempt) -> bool:
+        steps = (Step(timer.timeout.rule.name, arguments) for arguments in timer.draws)
+        return any(type(attempt(self.state, step)) is not Disabled for step in steps)
+
+    def waited(self, timer: RuleTimer) -> int:
+        return int(self.read(timer.timeout.waited, timer.indices))
+
+    def duration(self, timer: RuleTimer) -> Duration:
+        """An invalid duration counts as 0, so that the timeout is due at once, and reports it."""
+        return timer.duration or timer.timeout.decode(self.code(timer))
+
+    def code(self, timer: RuleTimer) -> int:
+        """Return the code of the duration with which a timer started."""
+        return int(self.read(timer.timeout.kept, timer.indices) or self.fresh_code(timer))
+
+    def fresh_code(self, timer: RuleTimer) -> int:
+        """Return the code of the duration with which a timer would start in this state."""
+        duration = self._fresh_duration(timer)
+        return timer.timeout.encode(duration) if isinstance(duration, Duration) else NO_DURATION
+
+    def duration_error(self, timer: RuleTimer) -> ModelFault:
+        rule = timer.timeout.rule
+        return ModelFault(f"the duration of {rule.name}: {self._fresh_duration(timer)}", rule.position)
+
+    def _fresh_duration(self, timer: RuleTimer) -> Duration | str:
+        """Return the duration in ticks, or what is wrong with it."""
+        function: Any = timer.timeout.function
+        keys = [argument.value for argument in timer.arguments]
+        try:
+            shortest, longest = parse_duration(self._steps.evaluate(lambda model: function(model, *keys), self.state))
+        except (ModelFault, ModelMistake) as error:
+            return error.problem
+
+        tick = self._clock.resolution
+        for end in (shortest, longest):
+            if end % tick:
+                return f"{end} is no multiple of the resolution {tick}; give a smaller {RESOLUTION}="
+        if longest > timer.timeout.most * tick:
+            return f"{longest} is more than {timer.timeout.most} ticks; limit it with min(...)"
+        return Duration(shortest // tick, longest // tick)
+
+    def is_random(self, timer: RuleTimer) -> bool:
+        """Return whether chance can separate two expiries by more than a message takes."""
+        if not timer.timeout.can_tie:
+            return False
+        shortest, longest = self.duration(timer)
+        return not timer.timeout.has_deadline or longest - shortest > self._clock.latency
+
+    def expiry(self, timer: RuleTimer) -> Expiry:
+        """Return the one way in which a running timer can expire."""
+        shortest, longest = self.duration(timer)
+        waited = self.waited(timer)
+        if waited < shortest:
+            return Expiry.EARLY
+
+        rivals = filter(timer.ties_with, self._clock.timers.values())
+        is_tie = self.is_random(timer) and any(self.read(rival.timeout.recent, rival.indices) for rival in rivals)
+        if waited == 0 < longest:
+            return Expiry.TOGETHER_AT_ONCE if is_tie else Expiry.AT_ONCE
+        return Expiry.TOGETHER if is_tie else Expiry.ON_TIME
+
+    @cached_property
+    def has_due_timer(self) -> bool:
+        timers = (timer for timer in self._clock.timers.values() if timer.timeout.has_deadline)
+        due = (timer for timer in timers if self.waited(timer) >= self.duration(timer).longest)
+        return any(self._is_enabled(timer, self._steps.attempt) for timer in due)
+
+    # Messages.
+
+    def in_transit(self, network: str) -> Plain:
+        """Return all messages of a network, in the form of ``TimedLinks.older``."""
+        if self._model.networks[network].order is FIFO:
+            return tuple(tuple(map(len, row)) for row in self.values[network])
+        return self.values[network]
+
+    @cached_property
+    def due_links(self) -> set[tuple[str, Link]]:
+        """The links with a due message that can be received."""
+        due = set()
+        for rule in self._model.rules:
+            if rule.network is None or not must_be_received(self._clock, rule):
+                continue
+            for step in self._steps.steps(self.state, [rule]):
+                target, source, message = step.arguments[:3]
+                link = indices_of((source, target))
+                is_due = self._is_due(rule.network, link, message.value)
+                if is_due and type(self._steps.attempt(self.state, step)) is not Disabled:
+                    due.add((rule.network, link))
+        return due
+
+    def _is_due(self, network: str, link: Link, message: Plain) -> bool:
+        links = self._clock.links[network]
+        if self.read(links.stall, link):
+            return False
+        if not links.older:
+            return True
+        oldest = self.read(links.older[-1], link)
+        return oldest > 0 if isinstance(oldest, int) else message in oldest
+
+    # Time.
+
+    def countdowns(self) -> Iterator[tuple[str, Sequence[int]]]:
+        """Yield the places of the stalls, and of the chances of a tie, that have not ended."""
+        for timer in self._clock.timers.values():
+            if timer.timeout.can_tie and self.read(timer.timeout.recent, timer.indices):
+                yield timer.timeout.recent, timer.indices
+        for links in self._clock.links.values():
+            for source, row in enumerate(self.values[links.stall]):
+                yield from ((links.stall, (source, target)) for target, left in enumerate(row) if left)
+
+    @cached_property
+    def waiting_clocks(self) -> set[int | None]:
+        """The nodes on whose clocks something waits, and None if something waits for real time."""
+        clocks = {timer.node for timer in self._clock.timers.values() if self.runs(timer)}
+        aging = ((network, links.older[-1]) for network, links in self._clock.links.items() if links.older)
+        if any(self.countdowns()) or any(self.values[oldest] != self.in_transit(name) for name, oldest in aging):
+            clocks.add(None)
+        return clocks
