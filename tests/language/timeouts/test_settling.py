@@ -12,7 +12,9 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.settling import once_timing_settles
 from tests.random_cases import cases
 
-RULES = [SimpleNamespace(name="tie", expiry=Expiry.TOGETHER, kind=RuleKind.FAULT, is_bounded=False)]
+RULES = [
+    SimpleNamespace(name="tie", expiry=Expiry.TOGETHER, kind=RuleKind.FAULT, is_bounded=False, is_clocked_tie=False)
+]
 
 
 def combined(parts):
