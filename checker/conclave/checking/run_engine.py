@@ -51,7 +51,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
-    result = with_timing_notes(result)
+    result = with_timing_notes(request, result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 

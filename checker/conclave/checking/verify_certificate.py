@@ -19,6 +19,7 @@ from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certi
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
 from conclave.checking.timing.assumptions import timing_assumptions
+from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
 from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
@@ -159,10 +160,11 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
 
 def _timing_limits(request: Request) -> tuple[Limit, ...]:
     budget = budget_of(request.model)
-    if budget is None or not is_timed(request.model):
-        return ()
-    is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
-    return timing_limits(timing_assumptions(request.model, budget, is_linear))
+    assumptions = list(assumed_urgency(request.model))
+    if budget is not None and is_timed(request.model):
+        is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
+        assumptions += timing_assumptions(request.model, budget, is_linear)
+    return timing_limits(assumptions)
 
 
 def _locate_model(name: str, certificate: Path) -> str:

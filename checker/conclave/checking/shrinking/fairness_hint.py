@@ -1,7 +1,7 @@
 """Says what fairness has to do with a loop, and whether ``fair="strong"`` ends it."""
 
-from conclave.checking.hints.timing import guard_reads_network
 from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.scope_text import belongs_to_environment

@@ -1,9 +1,9 @@
 """Says what timing has to do with a counterexample."""
 
 from conclave.base.numerals import plural
-from conclave.checking.hints.timing import is_users
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.checking.timing.unordered import describe_earliness, is_users
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.rules import Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
@@ -25,7 +25,8 @@ def describe_early_timeouts(verdict: Verdict, search: VariantSearch) -> str:
     if fewer is None or fewer.outcome is not Outcome.HOLDS:
         return ""
     holds = f"holds{fewer.limit_qualifier} with {EARLY_TIMEOUTS}={needed - 1}"
-    return f"The violation needs {plural(needed, 'early timeout')}; the property {holds}."
+    finding = f"The violation needs {plural(needed, 'early timeout')}; the property {holds}."
+    return f"{finding} {describe_earliness(trace)}".strip()
 
 
 def describe_late_steps(verdict: Verdict) -> str:

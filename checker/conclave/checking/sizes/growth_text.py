@@ -24,6 +24,7 @@ from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
@@ -74,6 +75,15 @@ def describe_growth(pump: Pump, model: Model) -> str:
         if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
             place = f"{field or 'a number'} in the messages of {holder}"
 
+    taken = {step.rule for step in pump.loop}
+    expiring = [rule.name for rule in model.rules if rule.expiry is Expiry.ON_TIME and rule.name in taken]
+    if expiring and pump.overtaken:
+        remedy = (
+            f"Timeouts without a duration have no order, so {join_with_or(expiring)} overtakes "
+            f"{join_with_or(pump.overtaken)} again and again; if their durations rule that out, write "
+            f"@timeout(..., after=...). {remedy}"
+        )
+
     prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
     return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
 
@@ -100,10 +110,20 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     repeated = [other for other in model.rules if any(step.rule == other.name for step in pump.loop)]
     if any(other.expiry is Expiry.EARLY for other in repeated):
         return f"Give early_timeouts= a number, or {bound}"
+    if (clock := clock_of(model)) is not None and any(other.timing is Timing.TICK for other in repeated):
+        if any(map(clock.stalled_by, repeated)):
+            return "Give slow_links= a number"
+        if rule.expiry is not None:
+            return "Let a fair @receive take these messages, if only to ignore them; a bound on the link stops time"
     plain = [other for other in repeated if other.kind is RuleKind.RULE and other.expiry is None]
     if timers := [other.name for other in plain if other.timing is Timing.LATE and not belongs_to_environment(other)]:
         remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule"
         return f"{remedy}. Or, to bound the model, {bound}"
+    if rule.timing is Timing.PROMPT:
+        return (
+            f"If {rule.method} is periodic, write @timeout(..., after=...), which bounds the delay of messages. "
+            f"Or {bound}; time stops at that bound, so messages that are later are not checked"
+        )
     return f"To bound the model, {bound}"
 
 

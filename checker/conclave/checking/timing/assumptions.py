@@ -10,14 +10,13 @@ from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.clock import Clock, clock_of
-from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
-from conclave.semantics.traces.trace_text import join_with_and, join_with_or
+from conclave.semantics.traces.trace_text import join_with_and
 
 RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; leave early_timeouts=0 out to drop that"
 
@@ -90,12 +89,6 @@ def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
         text = f"{join_with_and(random)} expires together with others only finitely often (random=True)"
         for name in random:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
-
-    timeouts = [rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and rule.parameters]
-    if timeouts and DUE not in model.variables and clock_of(model) is None:
-        names = join_with_or([rule.name for rule in timeouts])
-        text = f"no two steps of {names} expire together; name the type of the processes Node to allow such ties"
-        yield from (Assumption(AssumptionKind.NO_TIES, rule.name, text=text) for rule in timeouts)
 
 
 def notes_on_first_budget(result: Run) -> Iterator[str]:

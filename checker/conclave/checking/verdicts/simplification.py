@@ -14,6 +14,7 @@ from functools import partial
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
+from conclave.checking.timing.unordered import describe_overtaking
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import resized, size_overrides
@@ -91,9 +92,12 @@ def simplify_traces(
         return _add_explanation(verdict, target, result.model, cache, diagnosis.needless)
 
     def completed(verdict: Verdict) -> Verdict:
-        if verdict.property not in diagnoses or (explain is not None and verdict.property not in explain):
+        if explain is not None and verdict.property not in explain:
             return verdict
-        return replace(verdict, why=diagnoses[verdict.property].complete(verdict))
+        diagnosis = diagnoses.get(verdict.property)
+        if diagnosis is not None:
+            verdict = replace(verdict, why=diagnosis.complete(verdict))
+        return _with_order_of_timeouts(verdict, diagnosis or Diagnosis())
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
@@ -102,6 +106,14 @@ def simplify_traces(
         limit = _time_limit(result, deadline)
     verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _with_order_of_timeouts(verdict: Verdict, diagnosis: Diagnosis) -> Verdict:
+    """A violation that needs an early timeout has its cause already."""
+    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or diagnosis.timing:
+        return verdict
+    order = describe_overtaking(verdict.trace, diagnosis.needless)
+    return verdict if order in verdict.why else replace(verdict, why=f"{verdict.why} {order}".strip())
 
 
 def _shrink_all(

@@ -60,6 +60,7 @@ class Pump:
     path: the growing part of the state.
     rule: a rule in the loop that causes the growth, preferably not a delivery.
     increases: the statements that compute with growing numbers.
+    overtaken: the timeouts that run when the loop has ended, and that never expire in it.
     """
 
     prefix: tuple[Step, ...]
@@ -68,6 +69,7 @@ class Pump:
     path: str
     rule: Rule
     increases: tuple[Increase, ...]
+    overtaken: tuple[str, ...]
 
 
 @dataclass
@@ -130,9 +132,16 @@ class _PumpSearch:
                     path=path,
                     rule=min(rules, key=lambda rule: bool(rule.network)),
                     increases=() if size.keyword else self._increases(states[start], loop),
+                    overtaken=self._overtaken(states[end], loop),
                 )
                 return self._result
         return self._result
+
+    def _overtaken(self, state: State, loop: Sequence[Step]) -> tuple[str, ...]:
+        timing = self._interpreter.timing
+        taken = {self._rules[step.rule].method for step in loop}
+        running = timing.running_timeouts(state) if timing else []
+        return tuple(dict.fromkeys(step.rule for step in running if step.rule not in taken))
 
     def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, str]:
         """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""

@@ -1,0 +1,90 @@
+"""Says which part of a run comes from the way in which timeouts without a duration expire, and proposes ``after=``."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+
+from conclave.checking.timing.without_durations import declared_timeouts
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.marks import mark_value
+from conclave.language.model import Model, Rule
+from conclave.language.steps import Step
+from conclave.language.timeouts.expansion import waits_for_halts
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import budget_names
+
+
+def is_users(rule: Rule) -> bool:
+    return rule.function is not None and not rule.function.__module__.startswith("conclave.")
+
+
+def is_random(model: Model, rule: Rule) -> bool:
+    return bool(mark_value(type(model), rule.method).is_random)
+
+
+def is_heartbeat(model: Model, step: TraceStep) -> bool:
+    """Return whether a step only sends. The timer of such a timeout runs on, so it is periodic."""
+    return bool(step.sent) and {change.variable for change in step.changes} <= budget_names(model)
+
+
+def describe_overtaking(trace: Trace, needless: Collection[int] = ()) -> str:
+    """Name the timeout that most often expires while another one runs; empty if none does.
+
+    needless: the numbers of the early timeouts that are no cause, as another run does without them.
+    """
+    model = trace.model
+    timeouts = declared_timeouts(model)
+    unordered = {rule.name for rule in timeouts if is_users(rule) and mark_value(type(model), rule.name).after is None}
+    if not unordered:
+        return ""
+
+    names = {rule.name for rule in timeouts}
+    expiries = [step for step in trace if step.rule.method in names and not is_heartbeat(model, step)]
+    expiries = [step for step in expiries if step.rule.expiry is not Expiry.EARLY or step.number in needless]
+
+    of_others = Counter[tuple[str, str]]()
+    of_peers = Counter[tuple[str, str]]()
+    for step in expiries:
+        for other in _running(model, timeouts, step):
+            if unordered.isdisjoint((step.rule.method, other.rule)):
+                continue
+            if other.rule != step.rule.method:
+                of_others[step.rule.method, other.rule] += 1
+            elif _timer_of(step.rule, other) != _timer_of(step.rule, step.step) and not is_random(model, step.rule):
+                of_peers[_timer_of(step.rule, step.step), _timer_of(step.rule, other)] += 1
+
+    for (first, second), _ in (of_others or of_peers).most_common(1):
+        return (
+            f"Timeouts without a duration have no order, so {first} expires while {second} is still waiting. If their "
+            "durations or a restart rule that out, write @timeout(..., after=...) and restart_timer."
+        )
+    return ""
+
+
+def _running(model: Model, timeouts: list[Rule], step: TraceStep) -> Iterable[Step]:
+    interpreter = Interpreter(model)
+    if interpreter.clocked is not None:
+        timers = filter(interpreter.clocked.moment(step.before).runs, interpreter.clocked.clock.timers.values())
+        steps = (Step(timer.timeout.rule.name, timer.draws[0]) for timer in timers)
+        return [other for other in steps if any(other.rule == rule.name for rule in timeouts)]
+    if interpreter.timing is not None:
+        return interpreter.timing.running_timeouts(step.before)
+    return [other for other in interpreter.steps(step.before, timeouts) if interpreter.is_enabled(step.before, other)]
+
+
+def _timer_of(rule: Rule, step: Step) -> str:
+    chosen = (given for declared, given in zip(rule.parameters, step.arguments, strict=True) if not declared.is_random)
+    return f"{rule.method}({', '.join(map(str, chosen))})"
+
+
+def describe_earliness(trace: Trace) -> str:
+    """Say why an early timeout of a run may need no fault with real timers; empty if nothing suggests that."""
+    for step in trace if waits_for_halts(trace.model) else ():
+        if step.rule.expiry is not Expiry.EARLY:
+            continue
+        name = step.rule.method
+        if is_heartbeat(trace.model, step):
+            return f"But if {name} is periodic, it can be due at any moment without a fault; give it after=."
+        if trace.model.parameters.get("pauses") and step.actor in trace.nodes:
+            return f"But after a pause, {name} can be overdue however long it is; after= checks that."
+    return ""

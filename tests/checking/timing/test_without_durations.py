@@ -1,0 +1,194 @@
+"""Where timeouts without a duration, or urgent steps, differ from real ones, the output says so."""
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave import check
+from tests.language.snippets import load_class
+from tests.random_cases import cases
+
+
+def explore(source, **parameters):
+    return check(load_class(f"from conclave import *\n{source}"), engine="explorer", **parameters)
+
+
+def assumed(run, name):
+    return " | ".join(one.text for one in run.verdict(name).assumptions)
+
+
+RIVALS = """
+class Rivals(Election):
+    claims = ("uniqueness", "termination")
+    n = Param(2)
+    Rival = {processes}
+    asks = Map(Rival, bool)
+    is_decided = Var(bool)
+    net = Network(Rival, carries=bool)
+
+    @timeout(r=Rival, random={first})
+    def first(self, r):
+        when(r == min(self.Rival))
+        self.ask(r, max(self.Rival))
+
+    @timeout(r=Rival, random={second})
+    def second(self, r):
+        when(r == max(self.Rival))
+        self.ask(r, min(self.Rival))
+
+    def ask(self, r, other):
+        when(not self.asks[r] and not self.is_decided)
+        self.asks[r] = True
+        self.net.send(r, other, True)
+
+    @receive(net)
+    def on_message(self, r, sender, is_request):
+        if not is_request:
+            self.asks[r] = False
+        elif self.asks[r]:
+            self.net.send(r, sender, False)
+        else:
+            self.is_decided = True
+
+    def is_leader(self, i):
+        return i == 0 and self.is_decided
+"""
+
+
+@settings(max_examples=cases(8), derandomize=True)
+@given(st.booleans(), st.booleans(), st.booleans())
+def test_a_verdict_on_ties_is_that_of_real_timers_or_names_the_difference(are_nodes, first, second):
+    processes = "Election.Node" if are_nodes else 'Party("rival", count=2)'
+    run = explore(RIVALS.format(processes=processes, first=first, second=second), early_timeouts=0)
+    really_ends = first or second
+    if run.holds:
+        assert ("only nodes join a tie" in assumed(run, "termination")) == (not are_nodes)
+        assert really_ends or not are_nodes
+    else:
+        assert any("Chance would end that" in note for note in run.notes) == really_ends
+
+
+OUTAGE = """
+class Outage(Election):
+    claims = ("uniqueness", "termination")
+    n = Param(2)
+    outages = Param(1)
+    is_out = Var(bool)
+    leads = Var(bool)
+
+    @fault
+    def outage(self):
+        self.is_out = True
+
+    @rule
+    def repair(self):
+        when(self.is_out)
+        self.is_out = False
+
+    @timeout(i=Election.Node)
+    def stand(self, i):
+        when(i == 0 and not self.leads)
+        self.leads = True
+
+    def is_leader(self, i):
+        return i == 0 and self.leads
+"""
+
+
+@pytest.mark.parametrize(("budget", "pauses"), [(0, 1), (2, 0), ("auto", 0), ("unlimited", 0), ("any", 0)])
+def test_a_proof_names_what_it_assumes_of_timeouts_and_no_more(budget, pauses):
+    run = explore(OUTAGE, early_timeouts=budget, pauses=pauses)
+    safety = assumed(run, "uniqueness")
+    assert "every timeout (stand) expires eventually" in assumed(run, "termination")
+    assert "eventually" not in safety
+    assert ("while repair is enabled" in safety and "ends outage" in safety) == isinstance(budget, int)
+    assert ("after a long pause" in safety) == bool(pauses)
+
+
+WATCHDOG = """
+class Watchdog(Election):
+    claims = ("uniqueness",)
+    n = Param(2)
+    missed = Var(Range({patience} + 1))
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node)
+    def beat(self, i):
+        when(i == 0)
+        within(self.net.count(0, 1) < 2)
+        self.net.send(0, 1, None)
+
+    @timeout(i=Election.Node, random={random})
+    def watch(self, i):
+        when(i == 1 and self.missed < {patience})
+        self.missed += 1
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        self.missed = 0
+
+    def is_leader(self, i):
+        return i == 0 or self.missed == {patience}
+"""
+
+
+@settings(max_examples=cases(12), derandomize=True)
+@given(st.integers(1, 3), st.booleans(), st.sampled_from([0, 1, "auto", "any"]))
+def test_a_violation_by_unordered_timeouts_proposes_durations(patience, random, budget):
+    run = explore(WATCHDOG.format(patience=patience, random=random), early_timeouts=budget, properties="uniqueness")
+    why = run.violated["uniqueness"].why
+    assert "watch expires while beat is still waiting" in why and "after=" in why
+
+
+QUEUE = """
+class Queue(Model):
+    jobs = Var(Fifo(bool))
+
+    @timeout
+    def slow(self):
+        self.jobs.append(True)
+
+    @timeout
+    def fast(self):
+        when(len(self.jobs) > 0)
+        self.jobs.popleft()
+"""
+
+
+def test_growth_by_unordered_timeouts_proposes_durations():
+    reason = explore(QUEUE, early_timeouts=0).verdicts[0].reason
+    assert "slow overtakes fast" in reason and "after=" in reason
+
+
+BOUNDED_LINK = """
+class Pair(Election):
+    claims = ("uniqueness",)
+    n = Param(2)
+    period = Timer(most=1)
+    patience = Timer(most={patience}, initial={patience})
+    net = Network(Election.Node, carries=None)
+
+    @rule(i=Election.Node, prompt=True)
+    def beat(self, i):
+        when(i == 0 and self.period == 0)
+        {bound}
+        self.net.send(0, 1, None)
+        self.period = 1
+
+    def has_room(self):
+        return len(self.net.between(0, 1)) < 2
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        self.patience = {patience}
+
+    def is_leader(self, i):
+        return i == 0 or self.patience == 0
+"""
+BOUNDS = ["within(self.net.count(0, 1) < 2)", "within(self.has_room())", "k = self.net.count(0, 1); within(k < 1)"]
+
+
+@pytest.mark.parametrize("bound", BOUNDS)
+def test_a_bound_that_stops_time_and_its_urgent_step_are_named_in_the_line(bound):
+    line = explore(BOUNDED_LINK.format(bound=bound, patience=200)).verdict("uniqueness").limit_qualifier
+    assert "no message later than the bound on its link allows" in line and "prompt=True" in line
