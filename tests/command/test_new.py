@@ -50,7 +50,7 @@ def test_odd_names_are_made_valid(folder: Path, name: str) -> None:
         ("a/b", "a name alone"),
         ("random", "try my_random"),
         ("election", "try my_election"),
-        ("kind", "try my_kind"),
+        ("network", "try my_network"),
         ("none", "try my_none"),
     ],
 )

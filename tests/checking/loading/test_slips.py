@@ -83,7 +83,14 @@ SLIPS = [
     # Decorators, signatures and hooks.
     Slip("@rule(i=Election.Node)", "#@", "stand is no rule |", "@rule(i=Election.Node)", at="def stand"),
     Slip("@receive(net)", "#@", "on_message is no rule |", "@receive(net)", at="def on_message"),
-    Slip("@timeout(i=Election.Node)", "#@", "no rule |", "@timeout(i=Election.Node)", at="def stand", model=TERMS),
+    Slip(
+        "@timeout(i=Election.Node, after=200)",
+        "#@",
+        "no rule |",
+        "@timeout(i=Election.Node)",
+        at="def stand",
+        model=TERMS,
+    ),
     Slip("@rule(i=Election.Node)", "@rule", "no type for i |", "@rule(i=Election.Node)"),
     Slip("@rule(i=Election.Node)", "@rule(Election.Node)", "by name |", "@rule(i=Election.Node)"),
     Slip("@receive(net)", "@receive", "which network |", "@receive(net)"),

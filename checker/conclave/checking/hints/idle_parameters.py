@@ -21,6 +21,7 @@ from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
 from conclave.language.party import party_argument
 from conclave.language.timeouts.budget import EarlyTimeouts
+from conclave.language.timeouts.parameters import SLOW_LINKS, TimeParameter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.verdict import Run
@@ -110,7 +111,10 @@ def _stops_a_node(node: ast.AST) -> bool:
 def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
     parameter = model.declared_parameters[name]
     owners = [base for base in type(model).__mro__ if name in vars(base)]
-    if all(map(is_user_class, owners)):
+    if isinstance(parameter, TimeParameter):
+        if name == SLOW_LINKS and model.parameters[name] and not model.networks:
+            yield "it has no network"
+    elif all(map(is_user_class, owners)):
         yield from _reasons_for_own(model, parameter, source)
     elif name == "restarts" and isinstance(model, Crashes):
         starts_whole = all(all(alive) for alive in model.initial_values["alive"])

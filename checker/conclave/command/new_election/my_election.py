@@ -1,64 +1,62 @@
-"""Election on a complete network: each node calls all others, and the highest leads.
+"""Election by heartbeats: a node leads when it has not heard from a higher one for a while.
 
-Describe the algorithm here, for a reader who does not know it. This one is a starting point: a node calls the others
-until each has answered or is suspected, and then follows the highest node that is left.
+Describe the algorithm here, for a reader who does not know it. This one is a starting point: the lower a node is, the
+longer it waits, so the heartbeat of the first to lead reaches the others in time. Durations are in milliseconds.
 
-It assumes that the failure detector never suspects a live node. Messages may be lost or reordered, timeouts may expire
-early, and nodes may crash. Then
+It assumes that no message takes longer than the latency. Nodes may crash. Then
 
 * there is at most one leader;
 * all live nodes eventually follow the highest live node.
 
-It fails after a wrong suspicion: a node that suspects the highest one leads beside it.
+It fails on a slow link: a node that misses the heartbeats leads beside the highest one.
 """
 
 from __future__ import annotations
 
-from enum import Enum
-
-from conclave import Election, Map, Network, Optional, Set, receive, rule, timeout, when
-
-
-class Kind(Enum):
-    """The kinds of messages."""
-
-    CALL = 0
-    ANSWER = 1
+from conclave import Election, Map, Network, Optional, Param, receive, restart_timer, timeout, when
 
 
 class MyElection(Election):
-    """A node that has heard from all others follows the highest."""
+    """The highest live node leads, and sends heartbeats."""
 
-    heard = Map(Election.Node, Set(Election.Node))
+    period = Param(100, "time between heartbeats")
+    patience = Param(300, "silence after which the highest node leads")
+    stagger = Param(150, "how much longer each lower node waits")
+    latency = Param(50)
+    slow_links = Param(0)  # Delete this line if your algorithm has to survive late messages.
+
     leader = Map(Election.Node, Optional(Election.Node))
-    net = Network(Election.Node, carries=Kind)
+    net = Network(Election.Node, carries=None)
 
-    @timeout(i=Election.Node)
-    def call(self, i: int) -> None:
-        """A node calls each node that it has not heard from, again and again."""
-        when(any(self.misses(i, j) for j in self.Node))
-        for j in self.Node:
-            if self.misses(i, j):
-                self.net.send(i, j, Kind.CALL)
+    @timeout(i=Election.Node, after=lambda m, i: m.patience + (m.n - 1 - i) * m.stagger)
+    def take_over(self, i: int) -> None:
+        """A node has waited in vain for a heartbeat."""
+        when(not self.is_leader(i))
+        self.leader[i] = i
+        self.tell_all(i)
+
+    @timeout(i=Election.Node, after=period)
+    def beat(self, i: int) -> None:
+        """The leader shows that it is alive."""
+        when(self.is_leader(i))
+        self.tell_all(i)
 
     @receive(net)
-    def on_message(self, i: int, sender: int, message: Kind) -> None:
-        """A node notes whom it has heard from, and answers a call."""
-        self.heard[i].add(sender)
-        if message == Kind.CALL:
-            self.net.send(i, sender, Kind.ANSWER)
+    def on_heartbeat(self, i: int, sender: int, message: None) -> None:
+        """A node follows a higher one, and waits anew."""
+        if sender > i:
+            self.leader[i] = sender
+            restart_timer(self.take_over, i)
 
-    @rule(i=Election.Node)
-    def follow(self, i: int) -> None:
-        """When no node is missing, the highest node leads; if it crashes, the next one."""
-        when(not any(self.misses(i, j) for j in self.Node))
-        highest = max(j for j in self.Node if not self.suspects(i, j))
-        when(self.leader[i] != highest)
-        self.leader[i] = highest
+    def tell_all(self, i: int) -> None:
+        """Send a heartbeat to each other node."""
+        for j in self.Node:
+            if j != i:
+                self.net.send(i, j, None)
 
-    def misses(self, i: int, j: int) -> bool:
-        """Whether node ``i`` still waits to hear from node ``j``."""
-        return j != i and j not in self.heard[i] and not self.suspects(i, j)
+    def forget(self, i: int) -> None:
+        """A crash erases what the node has in memory."""
+        self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
         """Whether the node follows itself."""

@@ -13,9 +13,9 @@ def test_all_agree_on_the_highest() -> None:
 
 
 def test_a_crash_is_tolerated() -> None:
-    assert_holds(MyElection, "uniqueness", "termination", "recovery", n=3, crashes=1, early_timeouts=1)
+    assert_holds(MyElection, "uniqueness", "termination", "recovery", n=3, crashes=1)
 
 
-def test_a_wrong_suspicion_leads_to_two_leaders() -> None:
+def test_a_slow_link_leads_to_two_leaders() -> None:
     with pytest.raises(AssertionError, match="uniqueness: violated"):
-        assert_holds(MyElection, "uniqueness", n=3, wrong_suspicions=1)
+        assert_holds(MyElection, "uniqueness", n=3, slow_links=1)

@@ -1,4 +1,8 @@
-"""The subject of a proof: a compiled system and its negated properties, for one kind of encoding."""
+"""The subject of a proof: a compiled system and its negated properties, for one kind of encoding.
+
+If links are encoded as sets of messages, a proof covers links of any length. The model is then compiled with
+``OpenLinkTerms``, so that no step can rely on a capacity.
+"""
 
 from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager

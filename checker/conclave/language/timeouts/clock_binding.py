@@ -1,4 +1,8 @@
-"""Builds the ``Clock`` of a model whose parameters, variables and rules are known."""
+"""Builds the ``Clock`` of a model whose parameters, variables and rules are known.
+
+The durations come first, since they decide the length of a tick and of a stall. With these in hand, each timeout gets
+its timers and each network the ages of its messages, in variables that are just wide enough.
+"""
 
 from collections.abc import Iterator, Sequence
 from enum import EnumMeta

@@ -1,0 +1,145 @@
+"""What ``after=`` and ``restart_timer`` accept and refuse, and the runs that get no "holds"."""
+
+from itertools import count
+
+import pytest
+
+from conclave import check
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.loading.find_model import find_model
+from conclave.language.timeouts.clock import clock_of
+
+HEAD = """\
+from conclave import *
+
+class Clocked(Election):
+    period = Param(100)
+    tries = Map(Election.Node, Range(3))
+    net = Network(Election.Node, carries=None)
+
+    def is_leader(self, i):
+        return self.tries[i] == 2
+"""
+NUMBERS = count()
+
+
+@pytest.fixture
+def load(tmp_path):
+    def load(body):
+        file = tmp_path / f"clocked_{next(NUMBERS)}.py"
+        file.write_text(HEAD + body)
+        return find_model(str(file))
+
+    return load
+
+
+def waiting(arguments, body="pass"):
+    return f"\n    @timeout(i=Election.Node, {arguments})\n    def wait(self, i):\n        {body}\n"
+
+
+def verdict_of(cls, name, **parameters):
+    return check(cls, engine="explorer", properties=[name], **parameters).verdict(name)
+
+
+@pytest.mark.parametrize("form", ["{}", "lambda m, i: {}", "lambda m, i: {} if m.tries[i] >= 0 else 1"])
+@pytest.mark.parametrize(
+    ("duration", "words"),
+    [("-5", "negative"), ("(-1, 2)", "negative"), ("0.15", "whole"), ("(3, 2)", "reversed"), ("'5ms'", "no duration")],
+)
+def test_an_invalid_duration_is_refused_at_its_line(load, form, duration, words):
+    with pytest.raises(ModelMistake, match=words) as refusal:
+        load(waiting(f"after={form.format(duration)}"))()
+    assert refusal.value.position.line in (11, 12) and refusal.value.remedy
+
+
+@pytest.mark.parametrize(
+    ("arguments", "body", "words"),
+    [
+        ("after=period - 200", "pass", "negative"),
+        ("after=lambda m: 3", "pass", "after=lambda m, i:"),
+        ("after=(lambda m, i: 3, 4)", "pass", "one function"),
+        ("after=Range(3)", "pass", "no duration"),
+        ("after=3, fair=None", "pass", "leave out fair="),
+        ("after=(1500, 3001)", "pass", "3000 for 3001"),
+        ("after=3", "restart_timer(self.is_leader, i)", "is_leader, which is no timeout"),
+        ("after=3", "restart_timer(self.tries, i)", "is no timeout"),
+        ("after=3", "restart_timer('wait', i)", "is no timeout"),
+        ("after=3", "restart_timer(self.wait)", "restart_timer(self.wait, i)"),
+        ("after=3", "restart_timer(self.wait, i=i)", "without names"),
+        ("random=True", "restart_timer(self.wait, i)", "has no duration"),
+    ],
+)
+def test_a_slip_gets_its_line_and_a_remedy(load, arguments, body, words):
+    with pytest.raises(ModelMistake) as refusal:
+        verdict_of(load(waiting(arguments, body)), "uniqueness", n=1)
+    assert words in str(refusal.value)
+    assert refusal.value.position.line in ((11, 12) if body == "pass" else (13,))
+
+
+def test_a_duration_is_invalid_only_where_a_timer_starts_with_it(load):
+    def outcome(limit):
+        body = f"when(self.tries[i] < {limit}); self.tries[i] = min(self.tries[i] + 1, 2)"
+        return verdict_of(load(waiting("after=lambda m, i: 30 - 20 * m.tries[i]", body)), "no model error", n=1)
+
+    assert outcome(2).outcome.value == "holds"
+    assert "after=-10 is negative" in outcome(3).reason
+
+
+@pytest.mark.parametrize(
+    ("after", "parameters", "resolution"),
+    [
+        ("(150, 300)", {}, 150),
+        ("(150, 300)", {"latency": 100}, 50),
+        ("(150, 300)", {"drift": 30}, 30),
+        ("(150, 300)", {"resolution": 25}, 25),
+        ("lambda m, i: m.period + 40 * i", {}, 20),
+        ("lambda m, i: 90 + 60 * m.tries[i]", {}, 30),
+    ],
+)
+def test_a_tick_is_the_common_factor(load, after, parameters, resolution):
+    assert clock_of(load(waiting(f"after={after}"))(**parameters)).resolution == resolution
+
+
+def test_a_resolution_has_to_divide_the_durations(load):
+    with pytest.raises(UsageError, match="a factor of 150"):
+        load(waiting("after=150"))(resolution=100)
+
+
+def test_a_model_without_durations_keeps_the_names_for_itself(load):
+    cls = load("""
+    latency = Param("high")
+    slow_links = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=Range(3))
+    def wait(self, i, after):
+        self.restart_timer(i, after)
+
+    def restart_timer(self, i, after):
+        self.tries[i] = after
+""")
+    assert clock_of(cls()) is None
+    assert len(verdict_of(cls, "uniqueness", n=2).trace) == 2
+
+
+@pytest.mark.parametrize(("n", "longest"), [(2, 2), (3, 2), (3, 3), (4, 3)])
+def test_ties_can_stop_only_if_each_timer_finds_an_instant_of_its_own(load, n, longest):
+    cls = load(waiting(f"after=(1, {longest}), random=True", "self.tries[i] = 2"))
+    verdict = verdict_of(cls, "termination", n=n)
+    assert verdict.outcome.value == ("holds" if n <= longest else "unknown")
+    assert n <= longest or "ties of wait cannot stop" in verdict.reason
+
+
+@pytest.mark.parametrize(("latency", "outcome"), [(0, "unknown"), (1, "holds")])
+def test_messages_that_go_round_in_no_time_stop_the_clock(load, latency, outcome):
+    echo = "\n    @receive(net)\n    def echo(self, i, sender, message):\n        self.net.send(i, sender, None)\n"
+    body = "when(i == 0 and self.tries[i] < 2); self.tries[i] += 1; self.net.send(0, 1, None)"
+    verdict = verdict_of(load(waiting("after=2", body) + echo), "termination", n=2, latency=latency)
+    assert verdict.outcome.value == outcome
+    assert latency or "time cannot pass" in verdict.reason
+
+
+@pytest.mark.parametrize("shortest", [0, 1, 2])
+def test_a_timer_that_is_always_restarted_need_not_expire(load, shortest):
+    beat = "\n    @timeout(after=1)\n    def beat(self):\n        restart_timer(self.wait, 0)\n"
+    cls = load(waiting(f"after=({shortest}, 3)", "when(self.tries[i] == 0); self.tries[i] = 2") + beat)
+    assert verdict_of(cls, "termination", n=1).outcome.value == "violated"
