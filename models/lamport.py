@@ -103,7 +103,7 @@ class _WithOptions(PlainLamport, _Ticking):
 class LamportLiteral(_WithOptions):
     """Taken literally: a node compares clocks when a message arrives, and objects if its own is higher."""
 
-    stamp = None  # type: ignore[assignment]
+    stamp: Any = None
 
     def may_stand(self, i: int) -> bool:
         """Return whether the node knows of no live leader."""
@@ -151,10 +151,41 @@ class LamportLiteral(_WithOptions):
         """Do nothing after a restart."""
 
 
-class Lamport(_WithOptions):
+class Lamport(LamportLiteral):
     """Claims are ordered by timestamp, then node, and every node supports the highest claim that it knows of."""
 
-    stamp = Map(Election.Node, _WithOptions.Time)  # with hope: the claim that the node supports, unless it is idle
+    stamp = Map(Election.Node, LamportLiteral.Time)  # with hope: the claim that the node supports, unless it is idle
+
+    # The plain form has the corrected steps, which the literal form hides.
+    may_stand = PlainLamport.may_stand
+    on_candidate = PlainLamport.on_candidate
+    on_objection = PlainLamport.on_objection
+    on_victory = PlainLamport.on_victory
+    is_answer = PlainLamport.is_answer
+    wake = PlainLamport.wake
+
+    def stand_for_election(self, i: int) -> None:
+        """Become a candidate and freeze the timestamp."""
+        super().stand_for_election(i)
+        self.stamp[i] = self.clock[i]
+
+    def announce(self, i: int) -> None:
+        """Raise the leader's claim above all that it has seen, and broadcast it."""
+        self.stamp[i] = self.clock[i]
+        super().announce(i)
+
+    def forget(self, i: int) -> None:
+        super().forget(i)
+        self.stamp[i] = self.clock[i]
+
+    def __init_subclass__(cls, **keywords: Any) -> None:
+        """Let a variant of the plain form take effect also if it comes later in the list of bases."""
+        for name in vars(Lamport).keys() & vars(PlainLamport).keys():
+            variant = getattr(super(LamportLiteral, cls), name)
+            is_changed = callable(variant) and variant is not getattr(PlainLamport, name)
+            if is_changed and getattr(cls, name) is getattr(Lamport, name):
+                setattr(cls, name, variant)
+        super().__init_subclass__(**keywords)
 
     # Uniqueness, termination and recovery for every n: specs/proofs/lamport.py
     __proof__ = ProofIn("lamport", globals())

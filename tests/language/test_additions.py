@@ -35,8 +35,6 @@ def released_classes() -> list[type[Model]]:
 def gained(cls: type[Model]) -> list[str]:
     """What a class defines, or a base of it that is new, and no base had when the class was released."""
     had = set().union(*(FIRST.get(base.__name__, ()) for base in cls.__mro__))
-    if cls.__name__ == "Lamport":  # it was released as a subclass of this
-        had |= {*FIRST["LamportLiteral"]}
     bases = [base for base in cls.__mro__[:-1] if base is cls or base.__name__ not in FIRST]
     names = {name for base in bases for name in (*vars(base), *getattr(base, "__annotations__", ()))}
     return sorted(name for name in names - had if not name.startswith("__"))

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from itertools import accumulate
 from pathlib import Path
-from types import ModuleType
+from types import FunctionType, ModuleType
 
 from conclave.base.errors import Position, UsageError
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
@@ -139,16 +139,28 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
 
 
 def _runs_definition_of(model: type[Model], base: type, name: str) -> bool:
+    if name in vars(base) and getattr(model, name) is vars(base)[name]:
+        return True
     heirs = model.__mro__[: model.__mro__.index(base)]
     return all(calls_base(vars(heir)[name], name) for heir in heirs if name in vars(heir))
+
+
+def _is_borrowed(model: type[Model], module: str, method: ast.FunctionDef) -> bool:
+    """Return whether the model takes a method from its plain form, in place of the one that ``module`` defines."""
+    return not module.startswith(_PLAIN) and getattr(getattr(model, method.name), "__module__", "").startswith(_PLAIN)
 
 
 def _mutants_in(model: type[Model], module: str, targets: set[str]) -> list[Mutant]:
     file = Path(sys.modules[module].__file__ or "")
     source = file.read_bytes()
     starts = list(accumulate(map(len, source.splitlines(keepends=True)), initial=0))
-    functions = _functions(model, module, ast.parse(source))
+    tree = ast.parse(source)
+    functions = _functions(model, module, tree)
     mutable = [function for name, definitions in functions.items() if name in targets for function in definitions]
+    if not is_user_class(model):
+        mutable = [
+            function for function in mutable if function in tree.body or not _is_borrowed(model, module, function)
+        ]
 
     mutants = []
     for function in mutable:
@@ -191,10 +203,17 @@ def _step_only_functions(model: type[Model]) -> set[str]:
         for name, definitions in _functions(model, module, tree).items():
             functions.setdefault(name, []).extend(definitions)
         for body in _class_bodies(model, module, tree):
-            declared += [node for node in body if not isinstance(node, ast.FunctionDef)]
+            declared += [node for node in body if not _defines_method(model, node)]
 
     observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *names_in(declared)}
     return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
+
+
+def _defines_method(model: type[Model], node: ast.stmt) -> bool:
+    match node:
+        case ast.Assign(targets=[ast.Name(id=name)], value=ast.Attribute(attr=borrowed)):
+            return name == borrowed and isinstance(getattr(model, name, None), FunctionType)
+    return isinstance(node, ast.FunctionDef)
 
 
 def _call_closure(functions: Functions, names: set[str]) -> set[str]:
