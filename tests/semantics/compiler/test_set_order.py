@@ -36,6 +36,15 @@ USES = [
     "text = ''\nfor j in S:\n    text = text + 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(text[0])",
     "t = ''\nfor j in S:\n    if j == K:\n        t += 'a'\n    else:\n        t += 'b'\nself.x = int(t[0] == 'a')",
     "for j in S:\n    if j == K:\n        return\n    k, self.marks[j % 7] = j, True",
+    "for j in S:\n    if j == K or self.mark(j):\n        break",
+    "for j in S:\n    if j == K or j == self.y:\n        break\nself.x = j % 7",
+    "for j in S:\n    if j >= self.y:\n        break\nelse:\n    return\nself.x = j % 7",
+    "for j in (k for k in S if k != self.y):\n    break\nelse:\n    return\nself.x = j % 7",
+    "k = 0\nfor j in S:\n    if j == K:\n        break\n    k = j\nself.x = k % 7",
+    "seen = []\nfor j in S:\n    if j == K:\n        break\n    seen.append(j)\nself.x = len(seen)",
+    "for j in S:\n    if j == K:\n        break\n    when(False)",
+    "for j in S:\n    if j == K:\n        break\n    assert self.y",
+    "t = ''\nfor j in S:\n    t += 'abcdefg'[j % 7]\nfirst = lambda: t[0]\nself.x = 'abcdefg'.index(first())",
 ]
 ORDER_FREE = [
     "self.x = int(any(j > K for j in S))",
@@ -46,6 +55,22 @@ ORDER_FREE = [
     "mode = 'a'\nfor j in S:\n    mode = max(mode, 'abcdefg'[j % 7])\nself.x = int(mode == 'd')",
     "tally = ''\nfor j in S:\n    tally += '|'\nself.x = len(tally)",
     "for j in S:\n    low, high = j - 1, j + 1\n    if low < K < high:\n        return\nself.x = 1",
+    "self.x = int(any(z == word or self.y == 1 for z in {'a', 'b', 'c'}))",
+    "self.x = int(all(word != z for z in {'a', 'b', 'c'}))",
+    "for z in {'a', 'b', 'c'}:\n    assert z\n    if z == 'a' or z == word:\n        return",
+    "self.x = next(self.y for j in S)",
+    "self.x = next(abs(j) // 99 for j in S)",
+    "for j in S:\n    if j == K:\n        break\nself.x = j % 7",
+    "for j in S:\n    k = self.y\n    if j >= K:\n        break\nself.x = k",
+    "for j in S:\n    if j == self.y:\n        break\nelse:\n    return\nself.x = j % 7",
+    "for j in [k + 1 for k in S]:\n    if j == K + 1:\n        break\nself.x = j % 7",
+    "for j in S:\n    assert j < 99\n    if j == K:\n        return\nself.x = 1",
+    "for j in S:\n    when(j < 99)\n    if j == K:\n        break\nself.x = 1",
+    "for j in S:\n    if j > 99:\n        self.mark(j)\n    if j == K:\n        break\nself.x = 1",
+    "for j in S:\n    own = []\n    own.append(j)\n    if K in own:\n        return\nself.x = 1",
+    "t = ''\nfor j in S:\n    if j == K:\n        t += 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(t)",
+    "t = ''\nfor j in S:\n    t += 'abcdefg'[j % 7]\nself.x = len(t)",
+    "for j in S:\n    when(word == 'a')\n    if j == K:\n        break\nself.x = 1",
 ]
 FORMS = ["{{{}}}", "set([{}])", "frozenset([{}])", "{{k for k in [{}]}}", "CONSTANT"]
 
@@ -53,7 +78,8 @@ FORMS = ["{{{}}}", "set([{}])", "frozenset([{}])", "{{k for k in [{}]}}", "CONST
 def difference_of(use: str, numbers: list[int], form: str, key: int) -> str:
     elements = ", ".join(map(str, numbers))
     body = use.replace("K", str(key)).replace("S", form.format(elements)).replace("\n", "\n        ")
-    source = f"""from conclave import *
+    source = f"""from typing import Literal
+from conclave import *
 CONSTANT = frozenset([{elements}])
 class M(Model):
     x = Var(Range(7))
@@ -62,8 +88,8 @@ class M(Model):
     def mark(self, j):
         self.marks[j % 7] = True
         return True
-    @rule
-    def go(self):
+    @rule(word=Literal["a", "b"])
+    def go(self, word):
         {body}
 """
     found, _ = difference(RandomModel(source, ()).model(), [], most=3)
@@ -97,6 +123,9 @@ def test_a_use_is_refused_or_agrees_with_python(use: str) -> None:
 @pytest.mark.parametrize("use", ORDER_FREE)
 def test_a_use_in_which_order_does_not_matter_is_accepted(use: str) -> None:
     assert not difference_of(use, [9, 3, 1], FORMS[0], 1)
+    random = Random(use)
+    for _ in range(cases(16)):
+        assert not difference_of(use, *set_and_element(random))
 
 
 @pytest.mark.parametrize("numbers", [[2, 0, 1], [*range(11, 0, -1)]])

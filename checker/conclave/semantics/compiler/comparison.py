@@ -338,6 +338,8 @@ def _same_leaves(evaluator: Evaluator, a: Value, b: Value) -> Expr:
 
 def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
     if isinstance(b, Static) and not any(string == b.value for string in a.type.values()):
+        if evaluator.is_past_exit:  # another element has matched, so this one is no typing error
+            return evaluator.terms.false
         choices = ", ".join(repr(str.__str__(string)) for string in a.type.values())
         raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}")
 

@@ -193,6 +193,18 @@ class Context:
         duplicate.history = []
         return duplicate
 
+    @contextmanager
+    def discarding(self) -> Iterator[None]:
+        """Undo all that the block does, except that its reads stay recorded."""
+        saved = dict(vars(self))
+        for name, value in saved.items():
+            if isinstance(value, list | dict | set) and name not in ("used", "reads"):
+                setattr(self, name, copy(value))
+        try:
+            yield
+        finally:
+            vars(self).update(saved)
+
     @property
     def effects(self) -> tuple[int, Expr, Expr]:
         """A summary that changes with every side effect: a write, a guard or a bound."""

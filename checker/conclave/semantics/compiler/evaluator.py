@@ -78,6 +78,8 @@ class Evaluator(ABC):
         """If set, mistakes are collected here and execution continues after each."""
         self.in_pure_call = False
         """Whether arguments were replaced by their values for memoization, and so cannot be mutated."""
+        self.is_past_exit = False
+        """Whether the code runs for an element of a set that only another order would get to."""
         self.reads_distances = False
         """Whether a counter stands for its distance from the lowest, as in a bound of a counted model."""
         self.consumer_changes: set[int] = set()

@@ -26,7 +26,7 @@ from conclave.semantics.compiler.context import Fork
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import has_python_order, is_ordered, visit
 from conclave.semantics.compiler.kinds import has_type, is_iterator, is_none
-from conclave.semantics.compiler.local_variables import Names, merge_names
+from conclave.semantics.compiler.local_variables import Jumps, Names, merge_names
 from conclave.semantics.compiler.loop_limits import RunningStates
 from conclave.semantics.compiler.sequences import require_order
 from conclave.semantics.compiler.set_order import OrderCheck
@@ -47,9 +47,6 @@ from conclave.semantics.frontend.binding import bind, default_of
 from conclave.semantics.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.transitions.expr import Expr, Sort, TooLarge
-
-Jumps = list[tuple[Expr, Names]]
-"""The paths that left a block early, each with its local variables at that point."""
 
 
 @dataclass
@@ -320,6 +317,13 @@ class Executor:
                 evaluator.assign(node.target, item, node, frame)
                 self._iterate(node.body)
 
+        def body_alone(item: Any) -> tuple[Jumps, bool]:
+            executor = Executor(evaluator, frame)
+            executor.loops.append(LoopJumps())
+            evaluator.assign(node.target, item, node, frame)
+            executor.block(node.body)
+            return executor.loops[0].broken, bool(executor.returns)
+
         def iterate(item: Any, present: Expr) -> None:
             check_deadlines()
             before = frame.names
@@ -329,13 +333,18 @@ class Executor:
                 frame.names = merge_names(evaluator, present, frame.names, before)
 
         def unroll() -> None:
-            in_order = visit(
-                evaluator, collection, node.over, iterate, lambda: terms.bool(context.path is not terms.false)
-            )
+            try:
+                in_order = visit(
+                    evaluator, collection, node.over, iterate, lambda: terms.bool(context.path is not terms.false)
+                )
+            except Disabled:
+                if order_check is not None:
+                    order_check.confirm_disabled(collection, body_alone)
+                raise
             if order_check is None:
                 require_order(in_order, node.over)
             else:
-                order_check.finish()
+                order_check.finish(collection, body_alone)
 
         self._loop(unroll, node.otherwise)
         if order_check is not None:

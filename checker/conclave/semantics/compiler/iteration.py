@@ -458,12 +458,12 @@ class _GeneratorUnroller:
 
             check_deadlines()  # a single rule can take very long to unroll
             is_wanted = self._is_wanted()
-            was_past_exit = self.is_past_exit
+            were_past_exit = self.is_past_exit, evaluator.is_past_exit
             if is_wanted is terms.false and _may_have_come_first(evaluator, collection, clause.over):
-                self.is_past_exit = True
+                self.is_past_exit = evaluator.is_past_exit = True
                 is_wanted = terms.true
             context.branch(terms.and_(is_wanted, is_in), body, lambda: None)
-            self.is_past_exit = was_past_exit
+            self.is_past_exit, evaluator.is_past_exit = were_past_exit
 
         is_quantified = self.is_all is not None and not _assigns_user_name(node)
         with scanning(evaluator, collection, clause.over, is_quantified) as elements:

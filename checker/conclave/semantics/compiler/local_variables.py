@@ -12,6 +12,9 @@ from conclave.semantics.transitions.expr import Expr
 
 Names = dict[str, Any]
 
+Jumps = list[tuple[Expr, Names]]
+"""The paths that left a block early, each with its local variables at that point."""
+
 
 @dataclass(eq=False, repr=False)
 class Phi:

@@ -18,6 +18,7 @@ from conclave.semantics.compiler.iteration import reject_map, scanning, to_list,
 from conclave.semantics.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
 from conclave.semantics.compiler.operators import binary
 from conclave.semantics.compiler.sequences import require_order
+from conclave.semantics.compiler.set_order import are_same
 from conclave.semantics.compiler.sorting import extreme, sort_elements
 from conclave.semantics.compiler.special_methods import custom_method
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
@@ -109,7 +110,8 @@ def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default:
         entries.append((value, present))
         nonempty = terms.or_(nonempty, present)
 
-    if not visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty)) and len(entries) > 1:
+    in_order = visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty))
+    if not in_order and not all(are_same(value, entries[0][0]) for value, _ in entries[1:]):
         raise node.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)")
 
     result = NOTHING

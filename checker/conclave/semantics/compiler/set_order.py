@@ -2,23 +2,58 @@
 
 They commute if no iteration accesses what another one writes, except by commuting updates of one class, such as sums.
 Any other local variable that the loop assigns cannot be read in a later iteration or after the loop.
+
+An early exit hides what the later iterations would do. So each iteration of such a loop is also tried as the first.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from itertools import product
+from itertools import combinations, product
 from typing import Any
 
-from conclave.semantics.compiler.context import READ, WRITE, Footprint
+from conclave.base.errors import Disabled, ModelMistake
+from conclave.semantics.compiler.context import READ, WRITE, Footprint, recording
 from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import visit
 from conclave.semantics.compiler.kinds import is_set, is_string
-from conclave.semantics.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
+from conclave.semantics.compiler.local_variables import Jumps
+from conclave.semantics.compiler.symbolic_values import (
+    BOX_NUMBERS,
+    Aggregate,
+    Cases,
+    Frame,
+    Poison,
+    Static,
+    Stream,
+    Value,
+)
 from conclave.semantics.frontend import core
+from conclave.semantics.transitions.expr import Expr
 
 _COMMUTING_OPERATORS = ("+", "-", "*", "|", "&", "^")
 """Two updates ``x op= a`` and ``x op= b`` with one of these operators have the same result in either order."""
+
+
+_ORDER_MATTERS = "a loop over a set made here, which has no order, and whose result depends on the order"
+
+_IGNORING_ORDER = ("len", "bool", "sorted", "set", "frozenset")
+"""These functions have the same result for every order of a string's characters."""
+
+Body = Callable[[Any], tuple[Jumps, bool]]
+"""Executes an iteration apart from its loop. Returns the paths that break, and whether some path returns."""
+
+
+@dataclass
+class _Trials:
+    """What the iterations of a loop do if each comes first. ``may_fail`` includes that one could not be compiled."""
+
+    breaks: Jumps = field(default_factory=list)
+    may_return: bool = False
+    has_effect: bool = False
+    may_fail: bool = False
 
 
 class OrderCheck:
@@ -35,6 +70,11 @@ class OrderCheck:
         self.before = evaluator.context.effects, len(evaluator.context.checks)
         self.remedy = f"give it an order: for {loop.target.text} in sorted({loop.over.text})"
         self.accumulators = {name: frame.names.get(name) for name in _accumulators(loop, frame.function)}
+        self.updates: Counter[str] = Counter()
+        """For each accumulator, the number of iterations that change it."""
+        self.start = evaluator.context.path, evaluator.context.enabled, dict(frame.names)
+        self.determined: set[str] = set()
+        """The variables that have the same value whichever iteration breaks."""
 
     @contextmanager
     def iteration(self) -> Iterator[None]:
@@ -45,26 +85,102 @@ class OrderCheck:
         before = context.footprints, context.loop_start
         context.footprints = [*context.footprints, self.footprints[-1]]
         context.loop_start = self.first_box
+        old = {name: self.frame.names.get(name) for name in self.accumulators}
         try:
             yield
         finally:
             context.footprints, context.loop_start = before
+        self.updates.update(name for name in old if self.frame.names.get(name) is not old[name])
 
     def leave(self) -> None:
         """Call this after the loop, where the paths that have left it early come in with their own variables."""
         if not self.has_python_order:
-            self._poison_locals(core.assigned(*self.loop.otherwise))
+            self._poison_locals(self.determined.union(core.assigned(*self.loop.otherwise)))
 
     def _poison_locals(self, spared: Collection[str] = ()) -> None:
         for name in core.assigned(self.loop).difference(self.accumulators, spared):
             self.frame.names[name] = Poison(f"{name} depends on the order of a set, which has none", self.remedy)
 
-    def finish(self) -> None:
+    def finish(self, collection: Any, body: Body) -> None:
         """Raise ``ModelMistake`` if the order of the iterations may affect the result."""
         self._poison_locals()
-        if self._has_conflict() or not self._accumulators_commute() or not self._exits_commute():
-            problem = "a loop over a set made here, which has no order, and whose result depends on the order"
-            raise self.loop.over.refuse(problem, self.remedy)
+        commute = not self._has_conflict() and self._accumulators_commute() and self._exits_commute()
+        if commute and not self.has_python_order and any(_exits(self.loop.body)):
+            trials = self._try_each_first(collection, body)
+            commute = self._may_skip_iterations(trials)
+            self.determined = {name for name in core.assigned(self.loop) if self._is_determined(name, trials)}
+
+        if not commute:
+            raise self.loop.over.refuse(_ORDER_MATTERS, self.remedy)
+
+    def confirm_disabled(self, collection: Any, body: Body) -> None:
+        """An iteration disables the step. Raise ``ModelMistake`` if another one may leave the loop before that."""
+        if not self.has_python_order and any(_exits(self.loop.body)):
+            trials = self._try_each_first(collection, body)
+            if trials.breaks or trials.may_return:
+                raise self.loop.over.refuse(_ORDER_MATTERS, self.remedy)
+
+    def _try_each_first(self, collection: Any, body: Body) -> _Trials:
+        """A valid loop with an exit changes nothing, so the state is still that before it."""
+        context = self.evaluator.context
+        path, enabled, names = self.start
+        trials = _Trials()
+
+        def execute(item: Any) -> None:
+            breaks, may_return = body(item)
+            trials.breaks += breaks
+            trials.may_return |= may_return
+
+        def attempt(item: Any, present: Expr) -> None:
+            with self._trial(trials):
+                self.frame.names = dict(names)
+                self._poison_locals()
+                context.branch(present, lambda: execute(item), lambda: None)
+
+        with self._trial(trials):
+            context.path = path
+            context.enabled = enabled
+            self.frame.names = dict(names)
+            unused = replace(collection, used=[]) if isinstance(collection, Stream) else collection
+            visit(self.evaluator, unused, self.loop.over, attempt)
+        return trials
+
+    @contextmanager
+    def _trial(self, trials: _Trials) -> Iterator[None]:
+        """Note in ``trials`` what the block does, and undo it."""
+        evaluator = self.evaluator
+        context = evaluator.context
+        saved = self.frame.names, evaluator.mistakes, evaluator.is_past_exit, set(evaluator.consumer_changes)
+        evaluator.mistakes = None
+        evaluator.is_past_exit = True
+        with context.discarding(), recording(context) as footprint:
+            try:
+                yield
+            except (ModelMistake, Disabled):
+                trials.may_fail = True
+            effects, checks = self.before
+            trials.has_effect |= context.effects != effects or self._changes_older_box(footprint)
+            trials.may_fail |= len(context.checks) > checks
+        self.frame.names, evaluator.mistakes, evaluator.is_past_exit, evaluator.consumer_changes = saved
+
+    def _may_skip_iterations(self, trials: _Trials) -> bool:
+        """If some iteration surely exits, the later ones were not executed, so their footprints are missing."""
+        if self.evaluator.context.path is not self.evaluator.terms.false:
+            return True
+        is_in_doubt = trials.may_fail and any(map(_may_have_effect, core.walk(*self.loop.body)))
+        return not trials.has_effect and not is_in_doubt
+
+    def _is_determined(self, name: str, trials: _Trials) -> bool:
+        """Return whether any two iterations that can break in the same state give a variable the same value."""
+        terms = self.evaluator.terms
+        return not trials.may_fail and all(
+            are_same(names.get(name), others.get(name)) or terms.and_(path, other_path) is terms.false
+            for (path, names), (other_path, others) in combinations(trials.breaks, 2)
+        )
+
+    def _changes_older_box(self, footprint: Footprint) -> bool:
+        written = (target for target, kinds in footprint.items() if kinds != {READ})
+        return any(isinstance(target, tuple) and target[0].number < self.first_box for target in written)
 
     def _has_conflict(self) -> bool:
         uses: dict[Any, list[tuple[int, Any, set[Any]]]] = {}
@@ -89,10 +205,27 @@ class OrderCheck:
         for name, old in self.accumulators.items():
             value = evaluator.rvalue(names.get(name), self.loop)
             is_sequence = isinstance(value, Aggregate | Cases) and not is_set(value)
-            is_text = is_string(value) and not self.has_python_order and _adds_different_values(self.loop, name)
+            is_text = is_string(value) and self._shows_order(name)
             if names.get(name) is not old and (is_sequence or is_text):
                 return False
         return True
+
+    def _shows_order(self, text: str) -> bool:
+        """Return whether the function may tell the order of the iterations from the string in an accumulator."""
+        if self.has_python_order or self.updates[text] < 2 or not _adds_different_values(self.loop, text):
+            return False
+        function = self.frame.function
+        if text not in function.local_names:
+            return True
+
+        harmless = set(core.walk(self.loop))
+        for node in function.nodes:
+            match node:
+                case core.Assign(target=use) | core.If(condition=use):
+                    harmless.add(use)
+                case core.Builtin(name=name, arguments=[use]) | core.Reduce(kind=name, over=use, key=None):
+                    harmless.update([use] if name in _IGNORING_ORDER else [])
+        return any(isinstance(node, core.Local) and node.name == text for node in set(function.nodes) - harmless)
 
     def _exits_commute(self) -> bool:
         """A loop that can exit early must have no other effect, and the same outcome whichever iteration exits."""
@@ -100,20 +233,18 @@ class OrderCheck:
         if not exits:
             return True
         context = self.evaluator.context
-
-        # If some iteration surely exits, the later ones were not executed, so their footprints are missing.
-        is_cut_short = context.path is self.evaluator.terms.false and not self.has_python_order
-        if is_cut_short and any(map(_may_have_effect, core.walk(*self.loop.body))):
-            return False
-
-        written = (target for footprint in self.footprints for target, kinds in footprint.items() if kinds != {READ})
-        is_read_only = not any(isinstance(target, tuple) and target[0].number < self.first_box for target in written)
+        is_read_only = not any(map(self._changes_older_box, self.footprints))
 
         has_constant_exit = len(exits) == 1 and all(map(_is_constant, exits[0]))
         writes = (node for node in core.walk(*self.loop.body) if isinstance(node, core.Assign | core.Update))
         assigned = {name for node in writes if node not in exits[0] for name in core.assigned(node)}
         assigns_only_at_exit = has_constant_exit and assigned.isdisjoint(self.accumulators)
         return is_read_only and assigns_only_at_exit and self.before == (context.effects, len(context.checks))
+
+
+def are_same(a: Any, b: Any) -> bool:
+    """Return whether two symbolic values are the same in every state, by a syntactic test."""
+    return a is b or (type(a) is type(b) and isinstance(a, Value | Static) and a == b)
 
 
 def _exits(body: core.Block, in_loop: bool = False) -> Iterator[core.Block]:

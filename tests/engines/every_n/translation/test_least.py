@@ -192,6 +192,8 @@ FIRST_OF = (
     "max({}, key=lambda j: 0)",
     "min((j for j in {}), key=lambda j: j // 16)",
     "[j for j in {}][0]",
+    "sum(next((j, j) for j in {}))",
+    "sum([[j for j in {}][0]])",
     "next(j for j in list({}))",
     "max(tuple({}), key=lambda j: 0)",
 )
@@ -204,7 +206,21 @@ def test_no_proof_relies_on_the_order_in_which_a_set_is_written(use: str, items:
         Validator(model, translate_rules(model)).check([], [])
 
 
-@pytest.mark.parametrize("use", ["max({i, 5})", "max({i, 5}, key=lambda j: (j // 2, j))", "next(j for j in {i})"])
+ORDER_FREE = (
+    "max({i, 5})",
+    "max({i, 5}, key=lambda j: (j // 2, j))",
+    "next(j for j in {i})",
+    "next(j for j in {i, 5} if j == i)",
+    "next(i for j in {1, 8})",
+    "len([j for j in {1, 8}])",
+    "(1 if i in [j + 1 for j in {1, 8}] else 0)",
+    "sum([j for j in {1, 8}])",
+    "max(list({1, 8}))",
+    "sorted(j + 1 for j in {1, 8})[0]",
+)
+
+
+@pytest.mark.parametrize("use", ORDER_FREE)
 def test_a_set_whose_order_makes_no_difference_is_translated(use: str) -> None:
     assert "go" in [step.name for step in translate_rules(model_with(f"guess == {use}")).steps]
 

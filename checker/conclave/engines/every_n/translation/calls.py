@@ -428,6 +428,7 @@ def _for_effects(ctx: Evaluator, value: core.Expression) -> None:
 
 
 def _len(ctx: Evaluator, collection: core.Expression) -> Any:
+    ctx.order_free.add(collection)
     items = ctx.evaluate(collection)
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return variables.queue_length(ctx, items)

@@ -235,6 +235,8 @@ def binary(ctx: Evaluator, node: core.Binary) -> Any:
 def compare(ctx: Evaluator, node: core.Compare) -> Any:
     left = ctx.evaluate(node.left)
     a = ctx.load(left)
+    if node.relation == "in":
+        ctx.order_free.add(node.right)
     with ctx.forbid_changes(left):
         right = ctx.evaluate(node.right)
 

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import combinations
 from typing import Any
 
 import z3
@@ -110,17 +111,15 @@ def bind_target(ctx: Evaluator, clause: core.Clause, value: Any, source: Source 
     ctx.filters = filters
 
 
-def elements_of(ctx: Evaluator, clause: core.Clause, consumer: str) -> list[tuple[Any, Source | None, Term]]:
+def elements_of(
+    ctx: Evaluator, clause: core.Clause, items: Any, consumer: str
+) -> list[tuple[Any, Source | None, Term]]:
     """Return the values of a clause's target, each with its source and the condition that it is present.
 
     ``consumer``: the kind of reduction that gets the values.
     """
     may_repeat = consumer in ("any", "all", "set", "frozenset")
-    items = ctx.collection(clause.over)
     if isinstance(items, SetLiteral):  # equal elements count once
-        # Python's order may differ from the written one only for large n, where no validation would notice it.
-        if len(items) > 1 and consumer in ("next", "list", "tuple"):
-            raise Untranslatable("whose result may depend on the order of a set", "write a tuple instead of the set")
         repeats = (z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items))
         return [(item, None, z3.simplify(z3.Not(repeat))) for item, repeat in zip(items, repeats, strict=True)]
     if isinstance(items, tuple):
@@ -154,7 +153,8 @@ def cases_of_reduction(
             return [Case((), (), then(ctx.value(generator.element)))]
 
         cases = []
-        for value, source, is_present in elements_of(ctx, clauses[0], node.kind):
+        items = ctx.collection(clauses[0].over)
+        for value, source, is_present in elements_of(ctx, clauses[0], items, node.kind):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
                 if any(as_bool(guard) is False for guard in guards):
@@ -162,6 +162,10 @@ def cases_of_reduction(
                 for case in expand(clauses[1:]):
                     sources = case.sources if source is None else (source, *case.sources)
                     cases.append(Case(sources, (*guards, *case.conditions), case.value))
+
+        # Python's order may differ from the written one only for large n, where no validation would notice it.
+        if isinstance(items, SetLiteral) and len(items) > 1 and _may_show_order(ctx, node, cases):
+            raise Untranslatable("whose result may depend on the order of a set", "write a tuple instead of the set")
         return cases
 
     if isinstance(over, core.CollectionLiteral) and not any(isinstance(item, core.Spread) for item in over.items):
@@ -173,6 +177,16 @@ def cases_of_reduction(
         generator = as_generator(core.Constant(over.at, values))
     with generator_scope(ctx, generator):
         return expand(generator.clauses)
+
+
+def _may_show_order(ctx: Evaluator, node: core.Reduce, cases: Sequence[Case]) -> bool:
+    """Return whether a reduction keeps the order of its cases, and two of them may yield different values."""
+    if node.kind not in ("next", "list", "tuple") or (node.kind != "next" and node in ctx.order_free):
+        return False
+    return not all(
+        ctx.is_valid(z3.Implies(z3.And(a.guard, b.guard), term(equal(ctx, a.value, b.value))))
+        for a, b in combinations(cases, 2)
+    )
 
 
 def eager_argument(ctx: Evaluator, node: core.Expression) -> Any:

@@ -50,6 +50,8 @@ _ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...
 
 
 def reduction(ctx: Evaluator, node: core.Reduce) -> Any:
+    if node.kind not in ("next", "list", "tuple") and node.key is None:
+        ctx.order_free.update(clause.over for clause in as_generator(node.over).clauses)
     return REDUCTIONS[node.kind](ctx, node)
 
 
@@ -65,7 +67,7 @@ def _quantified(ctx: Evaluator, node: core.Reduce) -> Term:
             ctx.branch(generator.element)
             return truth(ctx, ctx.value(generator.element))
         operands = []
-        for value, source, _ in elements_of(ctx, clauses[0], node.kind):
+        for value, source, _ in elements_of(ctx, clauses[0], ctx.collection(clauses[0].over), node.kind):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
@@ -243,7 +245,9 @@ def _sorted(ctx: Evaluator, node: core.Reduce) -> Any:
     if node.key is not None or node.reverse is not None:
         return sorted_list(ctx, node)
     if isinstance(node.over, core.Generator):
-        items = _comprehension(ctx, replace(node, kind="list"))
+        unsorted = replace(node, kind="list")
+        ctx.order_free.add(unsorted)
+        items = _comprehension(ctx, unsorted)
     else:
         items = ctx.collection(node.over)
 

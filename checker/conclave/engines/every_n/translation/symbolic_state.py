@@ -45,6 +45,7 @@ class TranslatorState:
         self.bounds: list[Bound] = []
         self.second_files: list[Term] = []  # the conditions under which a client with a file creates another one
         self.arrays: dict[int, tuple[Term, ScalarKind]] = {}  # sets that were read, each with the type of its elements
+        self.order_free: set[core.Node] = set()  # the operands of ``len``, ``in`` and others that ignore order
         self.is_read_only = False
         self.is_disabled = False  # the step is never enabled
         self.node: core.Node | None = None  # the syntax node being evaluated
