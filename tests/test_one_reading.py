@@ -106,8 +106,12 @@ def compare_everyday_python(body: Source, seed: int) -> None:
     scope = beside_python.load(body.source)
     chance = random.Random(seed)
     states = [beside_python._as_state(beside_python._any_state(scope, chance)) for _ in range(STATES)]
-    with suppress(ModelMistake):  # a few depend on the order of a set
-        assert not list(differences(compile_model(scope["M"](), []), states))
+    try:
+        system = compile_model(scope["M"](), [])
+    except ModelMistake as mistake:  # a few depend on the order of a set
+        assert "sorted(" in mistake.remedy or "min(" in mistake.remedy, mistake
+    else:
+        assert not list(differences(system, states))
     with pytest.raises(ModelMistake, match="cannot be translated for every n"):
         translate_rules(scope["M"]())
 

@@ -143,7 +143,8 @@ def compare(random: RandomModel, first_scope: int) -> Counter[str]:
 
 @pytest.mark.soundness
 def test_a_few_models() -> None:
-    map_examples(compare, random_models(), FIRST_SCOPES, seeds=range(1000, 1000 + cases(8)))
+    counts = map_examples(compare, random_models(), FIRST_SCOPES, seeds=range(1000, 1000 + cases(8)))
+    assert any(count["steps"] for count in counts)
 
 
 @pytest.mark.parametrize("first", range(FIRST, FIRST + MODELS, CHUNK))

@@ -2,6 +2,7 @@
 
 import ast
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -89,3 +90,17 @@ def test_no_private_attribute_is_read_from_another_package() -> None:
         forbidden = ours - defined - INHERITED.get(package, set())
         reads += [f"{place} {name}" for place, name in read if name in forbidden]
     assert reads == []
+
+
+def assertions_in(node: ast.AST) -> set[ast.Assert]:
+    return {part for part in ast.walk(node) if isinstance(part, ast.Assert)}
+
+
+def test_no_test_has_all_its_assertions_inside_suppress() -> None:
+    """Such a test passes if its subject refuses everything."""
+    texts = (path.read_text() for path in Path(__file__).parent.rglob("test_*.py"))
+    for function in (node for text in texts if "suppress(" in text for node in ast.parse(text).body):
+        blocks = (node for node in ast.walk(function) if isinstance(node, ast.With))
+        suppressing = [block for block in blocks if any("suppress(" in ast.unparse(item) for item in block.items)]
+        inside = set().union(*map(assertions_in, suppressing))
+        assert not inside or inside < assertions_in(function), function.name

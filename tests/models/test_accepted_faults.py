@@ -45,8 +45,10 @@ def test_where_messages_pile_up(name, parameters):
 @pytest.mark.full
 @pytest.mark.parametrize("name", [name for name in shipped_models() if find_model(name)().networks])
 def test_each_fault_once(name):
+    refused = []
     for parameters in FAULTS:
         try:
             assert has_no_model_error(name, **parameters), parameters
-        except UsageError:  # not accepted
-            continue
+        except UsageError:
+            refused.append(parameters)
+    assert len(refused) <= len(FAULTS) / 2, refused

@@ -131,7 +131,8 @@ def test_a_restored_majority_must_elect() -> None:
 @pytest.mark.parametrize(("of", "holds"), [(Flickering, False), (GivenUp, True)])
 def test_a_leader_is_required_if_electable_infinitely_often(of: Any, holds: bool, engine: str) -> None:
     verdict = check(of, n=1, properties="termination", engine=engine).verdict("termination")
-    assert (verdict.outcome.value == "violated") is not holds
+    without_violation = "unknown" if engine == "bmc" else "holds"  # a bounded search proves nothing
+    assert verdict.outcome.value == (without_violation if holds else "violated")
 
 
 @pytest.mark.parametrize("n", [1, 2, 3, 4, 5])

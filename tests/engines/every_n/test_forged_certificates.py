@@ -93,16 +93,16 @@ def test_no_lemma_proves_what_is_false(lemmas: list[str], change: tuple[str, str
         "(forall ((|uniqueness 1| Int)) (and (<= 0 |uniqueness 1|) (< |uniqueness 1| n)))",  # every number is a node
         "(forall ((n Int)) (self.leads n))",
         "(forall ((x Int)) (exists ((x Int)) (self.leads x)))",
-        f"(not (self.leads |{ARGUMENT}|))",
         "(exists ((n Int)) (and (= n 0) (< n nobody)))",
     ],
 )
 def test_a_lemma_is_assumed_as_it_is_shown(lemma: str) -> None:
-    try:
-        text = forged([lemma])
-    except (NotSmtLib, z3.Z3Exception):  # it speaks of something that the model does not know
-        return
-    assert not verify(text, RULES, GOAL, Limits(20)).accepted
+    assert not verify(forged([lemma]), RULES, GOAL, Limits(20)).accepted
+
+
+def test_a_lemma_cannot_speak_of_the_argument_of_a_rule() -> None:
+    with pytest.raises(z3.Z3Exception, match="unknown constant"):
+        forged([f"(not (self.leads |{ARGUMENT}|))"])
 
 
 @pytest.mark.parametrize(

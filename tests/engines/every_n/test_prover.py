@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -79,7 +78,10 @@ def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], paramet
 
 @pytest.mark.parametrize("of", false_claims.ALL)
 def test_false_properties_are_not_proved(of: type[Model]) -> None:
-    with suppress(ModelMistake):  # some cannot be translated
+    if of is false_claims.LosesFromFourOn:
+        with pytest.raises(ModelMistake, match="what the links of net may do wrong depends on n"):
+            InvariantProver(of()).prove(of.right)
+    else:
         assert isinstance(InvariantProver(of()).prove(of.right), ProofGap)
 
 

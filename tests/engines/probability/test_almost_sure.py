@@ -123,7 +123,7 @@ def test_random_elections_against_enumeration(seeds: range, tmp_path: Path) -> N
         outcomes = outcomes_of(election, tmp_path)
         assert outcomes.keys() == {"termination", "recovery"}
         for name, outcome in outcomes.items():
-            assert (outcome is Outcome.VIOLATED) == fails_by_enumeration(election, name), name
+            assert outcome is (Outcome.VIOLATED if fails_by_enumeration(election, name) else Outcome.HOLDS), name
 
     map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 
@@ -134,7 +134,7 @@ def test_random_elections_against_storm(seeds: range, tmp_path: Path) -> None:
 
     def compare(election: TableElection) -> None:
         for name, outcome in outcomes_of(election, tmp_path).items():
-            assert (outcome is Outcome.VIOLATED) == fails_by_storm(election, name, tmp_path), name
+            assert outcome is (Outcome.VIOLATED if fails_by_storm(election, name, tmp_path) else Outcome.HOLDS), name
 
     map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from random import Random
@@ -283,6 +282,9 @@ def test_the_variants_are_wrong_just_with_far_nodes(model: type[Model], name: st
 @pytest.mark.parametrize("mutant", some(mutants_of(Lamport), 1), ids=lambda mutant: f"byte {mutant.start}")
 @pytest.mark.middle
 def test_no_mutant_of_lamport_has_a_false_proof(mutant: Mutant) -> None:
-    with suppress(ModelMistake):  # a mutant need not be a valid model
-        model = mutant.load()(n=2, crashes=1)
+    model = mutant.load()(n=2, crashes=1)
+    try:
         compare_with_explorer(model, Counter(), ("uniqueness", "agreement", "termination", "recovery"))
+    except ModelMistake:  # a mutant need not be a valid model, but then the explorer refuses it, too
+        with pytest.raises(ModelMistake):
+            run_engine(Request(model, max_states=1000, threads=1), "explorer")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from itertools import product
 from pathlib import Path
 from random import Random
@@ -10,7 +9,7 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.systems.logs.files import LogFiles
+from conclave.systems.logs.files import LogFiles, NothingKnown
 from conclave.systems.logs.rules import find_breaches
 from tests.random_cases import cases, some
 from tests.systems.logs.samples import GROUPS, judged, samples, saved, system_of
@@ -19,6 +18,15 @@ from tests.systems.logs.variants import VARIANTS
 HEALTHY = samples("healthy")
 SHORT = sorted(name for name, logs in HEALTHY.items() if sum(map(len, logs.values())) < 400)
 SYSTEMS = sorted(set(map(system_of, HEALTHY)))
+
+
+def read_unless_empty(files: LogFiles):
+    """The only excuse is that a cut has left no line of a voter about the election."""
+    try:
+        return files.read()
+    except UsageError as error:
+        assert isinstance(error, NothingKnown) or "contain no group" in str(error) or "only observes" in str(error)
+        return None
 
 
 @pytest.mark.parametrize(
@@ -55,12 +63,15 @@ def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
         files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
         files.read()
         whole, random = {name: file.entries for name, file in files.files.items()}, Random(sample)
+        examined = 0
         for attempt in range(cases(60)):
             for name, found in whole.items():
                 first, last = sorted(random.choices(range(len(found) + 1), k=2))
                 files.files[name].entries = found[random.choice([0, first]) : random.choice([None, last])]
-            with suppress(UsageError):
-                assert not find_breaches(files.read().evidence), (sample, attempt)
+            if logs := read_unless_empty(files):
+                assert not find_breaches(logs.evidence), (sample, attempt)
+                examined += 1
+        assert examined > cases(60) / 2, sample
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 4))
@@ -69,9 +80,13 @@ def test_no_log_contradicts_itself_wherever_it_begins(tmp_path: Path, system: st
         files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
         files.read()
         whole = {name: file.entries for name, file in files.files.items()}
-        for first in some(range(max(map(len, whole.values()))), 60):
+        firsts = some(range(max(map(len, whole.values()))), 60)
+        examined = 0
+        for first in firsts:
             for name, found in whole.items():
                 files.files[name].entries = found[first:]
-            with suppress(UsageError):
-                told = [(event.given, event.had, event.has) for log in files.read().nodes.values() for event in log]
+            if logs := read_unless_empty(files):
+                told = [(event.given, event.had, event.has) for log in logs.nodes.values() for event in log]
                 assert "'both " not in repr(told), (sample, first)
+                examined += 1
+        assert examined > len(firsts) / 4, sample

@@ -336,6 +336,7 @@ def test_an_unusual_request_is_refused_or_fails_only_as_in_kubernetes(real):
     medias = [JSON, MERGE, "Application/JSON", f"{JSON}; charset=utf-8", "text/plain", "*/*", None]
     requests = product([LEASES, MAPS], ["GET", "POST", "PUT", "PATCH", "DELETE"], medias, range(4))
     differences = []
+    compared = set()
     with closing(real.connect()) as theirs:
         for number, (collection, method, media, kind) in enumerate(requests):
             ours = our_connection(Driven(KubernetesServer))
@@ -347,8 +348,10 @@ def test_an_unusual_request_is_refused_or_fails_only_as_in_kubernetes(real):
             request = method, collection if method == "POST" else f"{collection}/{name['name']}", body, media
             with suppress(ModelMistake):
                 statuses = [exchange(connection, *request)[0] for connection in (ours, theirs)]
+                compared.add(method)
                 if (statuses[0] < 300) != (statuses[1] < 300):
                     differences.append(f"{request}: {statuses}")
+    assert {"GET", "POST", "PUT"} <= compared
     assert not differences, "\n".join(differences)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import HealthCheck, settings
 
 from conclave import Anything, Bool, Map, Range, rule, when
 from conclave.base.deadline import GaveUp, deadline_scope
@@ -17,6 +17,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.transitions.batch import BatchEvaluator
 from tests.engines.smt.breadth_first import explore
 from tests.engines.smt.sample_models import SAMPLES, Elapsing, Standing, Token
+from tests.generation.examples import map_examples
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
 
@@ -81,22 +82,26 @@ def test_random_initial_states_belong_to_the_model(name: str, monkeypatch: pytes
     assert drawn <= every
 
 
-@given(random=random_models())
-@RELAXED
-def test_random_models(random: RandomModel) -> None:
+def test_random_models() -> None:
+    compared = map_examples(is_compared, random_models(), seeds=range(cases(60)))
+    assert sum(compared) > len(compared) / 4
+
+
+def is_compared(random: RandomModel) -> bool:
     try:
         system = compile_model(random.model(), random.predicates)
     except ModelMistake:  # a few are no models
-        return
+        return False
     try:
         reached = explore(system, 300)
     except ValueError:
-        return
+        return False
     batches = BatchEvaluator(system)
     found = {batches.cells(row) for row in StateSample(batches, 5000).rows}
     # Beyond a state with a fault the oracle does not go; here its other steps are taken.
     assert found >= set(reached.distance)
     assert reached.faulty or found == set(reached.distance)
+    return True
 
 
 def test_no_time_left() -> None:

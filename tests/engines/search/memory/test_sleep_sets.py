@@ -505,7 +505,8 @@ def test_left_commuting_steps_commute(model: Any) -> None:
 
 
 def test_left_commuting_steps_commute_in_random_models() -> None:
-    map_examples(lambda made: demand_both_orders(made.model(), 40), random_models(), seeds=some(range(cases(150)), 12))
+    seeds = some(range(cases(150)), 12)
+    assert any(map_examples(lambda made: demand_both_orders(made.model(), 40), random_models(), seeds=seeds))
 
 
 def demand_both_orders(model: Any, most: int) -> int:
