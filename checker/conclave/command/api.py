@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from os import PathLike, fspath
 from os.path import relpath
 from typing import TYPE_CHECKING, Any
@@ -85,7 +86,17 @@ def check(
     result = with_idle_parameters(run_engine(request, engine))
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
-    return result
+    return replace(result, notes=(*result.notes, *_notes_on_where(bound)))
+
+
+def _notes_on_where(model: Model) -> list[str]:
+    """Only the command line takes parameters from a model's ``where``, so it may ask another question."""
+    from conclave.language.parameter_text import parse_parameters
+
+    supplied = parse_parameters(type(model), ())
+    omitted = [name for name in supplied if name not in model.__given__ and supplied[name] != model.parameters[name]]
+    assignments = " ".join(f"{name}={model.declared_parameters[name].show(supplied[name])}" for name in omitted)
+    return [f"not checked with {assignments}, which conclave run takes from the model's where"] if omitted else []
 
 
 @API_LOCK.synchronized
@@ -199,8 +210,8 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
         explore("bully", n=3, crashes=1).save("bully.html")
 
-    A notebook displays the page as the value of the cell. The arguments are those of ``check``. Temporal properties are
-    checked now, within *seconds* (default 60) and *memory*; the page itself checks the others.
+    A notebook displays the page as the value of the cell. The arguments are those of ``check``. The properties are
+    checked now, within *seconds* (default 60) and *memory*.
     """
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
@@ -214,7 +225,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     given = {key: bound.parameters[key] for key in cls.declared_parameters}
     if not Traits.of(bound).has_timeline:  # programs are bound anew, and get their sizes then
         bound = fit_sizes(bound)
-    return standalone_page(name, bound, lambda names: check(cls, properties=names, **limits, **given))
+    return standalone_page(name, bound, lambda: check(cls, **limits, **given))
 
 
 @API_LOCK.synchronized

@@ -36,6 +36,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
+    from conclave.checking.questions import first_question
     from conclave.checking.run_engine import run_engine
     from conclave.checking.timing.assumptions import notes_on_first_budget
     from conclave.command.progress import load_kernels, progress_display
@@ -43,7 +44,6 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.show_chances import show_chances
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
-    from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.election_properties import unclaimed_properties
@@ -53,10 +53,7 @@ def run(args: argparse.Namespace) -> int:
     memory = parse_memory(args.memory) if args.memory else default_memory()
     load_kernels(quiet=args.json)
     model = find_model(args.model)
-    bound = instantiate(model, parse_parameters(model, args.parameters))
-
-    if has_unstated_budget(bound):  # the numbers are about one budget, which the title then shows
-        bound = with_early_timeouts(bound, 1)
+    bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
 
     options = {"chances": True, "until": args.until, "umb": args.umb}
     with progress_display(quiet=args.json) as live:
@@ -82,6 +79,8 @@ def run(args: argparse.Namespace) -> int:
         print(f"{result.title}\n")
         show_chances(result.chances)
         print(f"\n{result.verdicts[0].scope}; {deadline.elapsed:.2f} s")
+        for assumption in result.assumptions:
+            print(f"assumed: {assumption}")
         for note in notes_on_first_budget(result):
             print(f"note: {note}")
         if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):

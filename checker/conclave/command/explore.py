@@ -30,6 +30,7 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.loading.find_model import find_model
+    from conclave.checking.questions import first_question
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
@@ -45,7 +46,7 @@ def run(args: argparse.Namespace) -> int:
 
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
-    bound = instantiate(model, values)
+    bound = first_question(instantiate(model, values))
 
     if args.output is not None:
         page = explore(args.model, **values)

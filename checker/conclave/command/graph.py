@@ -25,6 +25,7 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.loading.find_model import find_model
+    from conclave.checking.questions import first_question
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.graphs.small_graph import (
         fold_graph,
@@ -47,7 +48,7 @@ def run(args: argparse.Namespace) -> int:
         check_picture("--output", args.output)
 
     model = find_model(args.model)
-    bound = instantiate(model, parse_parameters(model, args.parameters))
+    bound = first_question(instantiate(model, parse_parameters(model, args.parameters)))
     title = title_of(args.model, bound)
     graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:
@@ -55,5 +56,6 @@ def run(args: argparse.Namespace) -> int:
 
     write = write_picture if suffix in pictures else write_file
     write(args.output, writers[suffix](graph))
-    print(f"{title}: {plural(len(graph.vertices), 'node')} and {plural(len(graph.edges), 'edge')} in {args.output}")
+    size = f"{plural(len(graph.vertices), 'node')} and {plural(len(graph.edges), 'edge')}"
+    print(f"{graph.title}: {size} in {args.output}")
     return EXIT_OK

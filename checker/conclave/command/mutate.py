@@ -42,8 +42,8 @@ def run(args: argparse.Namespace) -> int:
     if not Traits.of_class(model).has_editable_rules:
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
 
-    parse_parameters(model, args.parameters)  # raises if one is invalid; the workers get them as text
-    parameters = dict(arg.split("=", 1) for arg in args.parameters)
+    values = parse_parameters(model, args.parameters)
+    parameters = {name: model.declared_parameters[name].show(value) for name, value in values.items()}  # for workers
     if args.parameters and args.suite:
         raise UsageError("give a suite or parameters, not both")
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
-from conclave.regression.comparing import versions
+from conclave.regression.comparing import timing, versions
 
 SOURCE = """\
 from conclave import *
@@ -50,7 +50,15 @@ def diff(folder: Path, effect: str, *options: str, source: str = SOURCE) -> int:
     return main(["diff", str(folder / "old.py"), str(folder / "new.py"), "n=2", *options])
 
 
-def test_the_same_states_name_their_budget(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_run_with_two_early_timeouts_is_a_change(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert diff(tmp_path, OTHER_LEADER) == 1
+    assert "Possible only in the new version" in capsys.readouterr().out
+
+
+def test_the_same_states_name_their_budget(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(timing, "_if_it_fits", lambda *_: None)  # as in a large model
     assert diff(tmp_path, OTHER_LEADER) == 0
     assert "more than 1 early timeout, only the verdicts" in " ".join(capsys.readouterr().out.split())
     assert diff(tmp_path, OTHER_LEADER, "early_timeouts=2") == 1

@@ -20,6 +20,7 @@ from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
+from conclave.checking.questions import further_questions
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample
@@ -57,7 +58,11 @@ class Replayed:
 
 def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
     """Raise ``UsageError`` if the model does not have the property."""
-    return call_on_large_stack(lambda: _replay(model, saved, is_bounded))
+    first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
+    further = further_questions(model, is_bounded)
+    if first.verdict is not None or not first.followed.obstacle or not further:
+        return first
+    return call_on_large_stack(lambda: _replay(further[0].model, saved, is_bounded))
 
 
 def _replay(model: Model, saved: SavedRun, is_bounded: bool) -> Replayed:

@@ -4,24 +4,21 @@ Any timing is tried first. If that has too many states, a bound is covered, and 
 these searches, so without ``--seconds`` their results are the same on every machine.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.numerals import plural
+from conclave.checking.questions import FIRST_BUDGET, Question, further_questions
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
-
-FALLBACK_BUDGET = 3
-"""The early timeouts that are covered if any number is too many: each of three nodes may time out once."""
 
 _MAX_STATES = 1_000_000
 _MIN_GROWTH = 4
@@ -41,13 +38,14 @@ Check = Callable[[Request, str], Run]
 
 def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tuple[Run, dict[str, int]]:
     """Return the revised result, and for each property that it has checked again the budget that is covered."""
-    if not has_unstated_budget(request.model) or request.is_bounded:
+    questions = further_questions(request.model, request.is_bounded)
+    if not questions:
         return result, {}
 
     search = _Search(request, check, _holding_properties(request, result), _undecided_properties(request, result))
     stop = None
     try:
-        search.run(result)
+        search.run(result, questions)
     except GaveUp as problem:
         reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(problem.cause)}"
         stop = Stop(problem.cause, f"{reason}, or write early_timeouts=1")
@@ -116,55 +114,56 @@ class _Search:
         self.obstacle = _TOO_LARGE
         """The note on why the open properties were only sampled."""
         self.decided: dict[str, Verdict] = {}
-        self.covered = dict.fromkeys(names, 1)
+        self.covered = dict.fromkeys(names, FIRST_BUDGET)
         self.largest: Run | None = None
         """The complete search with the most early timeouts."""
 
-    def run(self, first: Run) -> None:
+    def run(self, first: Run, questions: Sequence[Question]) -> None:
         """Raise ``GaveUp`` if not even the sample is taken."""
         if first.interrupted:
             raise Interrupted("interrupted")
 
+        widest, *fallbacks, sample = questions
         remaining = self._request.deadline.remaining
         if _may_fit(first, 2):
             deadline = Deadline(None if remaining is None else _SEARCH_SHARE * remaining)
             with suppress(OutOfTime):  # the verdicts then name a smaller bound
-                self._ask(EXPLORER, UNLIMITED, deadline)
-                self._cover_a_bound(first, deadline)
+                self._ask(widest, deadline)
+                self._cover_a_bound(first, fallbacks, deadline)
 
         temporal = {prop.name for prop, _ in self._request.selection.temporal}
         self.open = [name for name in self.open if name not in temporal]
         remaining = self._request.deadline.remaining
-        self._ask(SIMULATE, UNLIMITED, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
+        self._ask(sample, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
 
-    def _cover_a_bound(self, first: Run, deadline: Deadline) -> None:
+    def _cover_a_bound(self, first: Run, questions: Sequence[Question], deadline: Deadline) -> None:
         """Cover the largest budget whose search ends."""
-        for budget in range(FALLBACK_BUDGET, 1, -1):
-            if _may_fit(first, budget) and any(self.covered[name] == 1 for name in self.open):
-                self._ask(EXPLORER, budget, deadline)
+        for question in questions:
+            if _may_fit(first, question.budget) and any(self.covered[name] == FIRST_BUDGET for name in self.open):
+                self._ask(question, deadline)
 
-    def _ask(self, engine: str, budget: int, deadline: Deadline) -> None:
-        names = [*self.open, *self._undecided] if engine == SIMULATE else self.open
+    def _ask(self, question: Question, deadline: Deadline) -> None:
+        names = [*self.open, *self._undecided] if question.is_sample else self.open
         if not names:
             return
 
         request = replace(
             self._request,
-            model=with_early_timeouts(self._request.model, budget),
+            model=question.model,
             properties=tuple(names),
             deadline=deadline,
-            options={RUNS.name: _RUNS} if engine == SIMULATE else {},
+            options={RUNS.name: _RUNS} if question.is_sample else {},
             max_states=_MAX_STATES,
             on_verdict=None,
             on_partial_result=None,
         )
         deadline.check_time()
         with time_limit(deadline):
-            found = self._check(request, engine)
+            found = self._check(request, question.engine)
         if self.largest is None and found.figures is not None and found.figures.complete:
             self.largest = found
         for verdict in found.verdicts:
-            self._take(verdict, budget)
+            self._take(verdict, question.budget)
         if self.open and deadline.remaining == 0:
             raise OutOfTime.after(deadline)
         if found.interrupted and deadline.remaining != 0:

@@ -52,4 +52,5 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
         (MutantStatus.LEFT_OUT, "not tried: out of time or interrupted"),
     ):
         if tally[status]:
-            yield f"  {label}: {tally[status]}"
+            caveats = sorted({caveat for m in mutants if m.status is status for caveat in m.caveats})
+            yield "; ".join([f"  {label}: {tally[status]}", *caveats])

@@ -3,7 +3,7 @@
 ``behavior_difference`` explores both versions completely, labels each state with what is observable in it
 (``observations.py``), and checks trace inclusion in both directions (``trace_inclusion.py``). The result has a
 shortest run that only the old version has, and one that only the new version has, each replayed. If a graph does not
-fit, the difference is unknown.
+fit, the difference is unknown. Versions with durations that do the same are compared again, with their ticks visible.
 
 ``VersionChange`` is the whole answer of ``conclave diff``, whichever method has found it.
 """
@@ -23,6 +23,8 @@ from conclave.base.errors import ModelFault
 from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
+from conclave.language.rules import Timing
+from conclave.language.timeouts.clock import clock_of
 from conclave.regression.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -129,6 +131,25 @@ class _ExploredVersion:
         self._without_ending = observation_ids(graph.states, columns, table)
         """The observation of each state, ignoring whether a run may end there."""
 
+    @property
+    def last_observation(self) -> int:
+        return int(max(self.behavior.observations.max(), self._without_ending.max()))
+
+    def show_time(self, observation: int) -> None:
+        """Let each tick pass through a vertex with this observation. That of the state k is k plus their number."""
+        graph = self.runs.graph
+        system = self.runs.exploration.system
+        ticks = [step.label for step in system.instances if system.rules[step.rule].timing is Timing.TICK]
+        states = np.arange(graph.states)
+        plain = self.behavior
+        self.behavior = ObservedGraph(
+            np.concatenate([plain.offsets, plain.offsets[-1] + 1 + states]),
+            np.concatenate([plain.targets + graph.states * np.isin(graph.labels, ticks), states]),
+            plain.initial,
+            np.concatenate([plain.observations, np.full(graph.states, observation)]),
+        )
+        self._without_ending = np.concatenate([self._without_ending, np.full(graph.states, observation)])
+
     def distinguishing_run(
         self, states: Sequence[int] | None, counterpart: _ExploredVersion
     ) -> DistinguishingRun | None:
@@ -139,14 +160,18 @@ class _ExploredVersion:
         graph = self.runs.graph
         steps = []
         for state, target in pairwise(states):
+            if state >= graph.states:  # the second half of a tick
+                continue
             start = int(graph.offsets[state])
             end = int(graph.offsets[state + 1])
-            edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
-            steps.append((int(graph.labels[edge]), int(target)))
+            edge = start + int(np.flatnonzero(self.behavior.targets[start:end] == target)[0])
+            steps.append((int(graph.labels[edge]), int(graph.targets[edge])))
         trace = replay(self.runs.exploration.model, *self.runs.decode_path(int(states[0]), tuple(steps)))
+        if states[-1] >= graph.states:
+            return DistinguishingRun(trace, ("time passes, where the other version must act or has ended",))
 
         if steps:
-            before = self.observe(states[-2])
+            before = self.observe([state for state in states if state < graph.states][-2])
         else:  # the versions differ from the start
             before = counterpart.observe(int(counterpart.behavior.initial[0]))
         after = self.observe(states[-1])
@@ -203,9 +228,12 @@ def behavior_difference(
             with in_new():
                 after = _ExploredVersion(new, shared, observed, table)
 
-            old_classes, new_classes = bisimulation_classes(before.behavior, after.behavior)
-            only_old = find_unmatched_run(before.behavior, after.behavior, old_classes, new_classes)
-            only_new = find_unmatched_run(after.behavior, before.behavior, new_classes, old_classes)
+            only_old, only_new = _unmatched_runs(before.behavior, after.behavior)
+            if only_old is None and only_new is None and _have_same_ticks(old, new):
+                unused = 1 + max(before.last_observation, after.last_observation)
+                before.show_time(unused)
+                after.show_time(unused)
+                only_old, only_new = _unmatched_runs(before.behavior, after.behavior)
     except (GaveUp, MemoryError, ModelFault) as problem:
         return BehaviorDifference(unknown=str(problem))
 
@@ -213,6 +241,18 @@ def behavior_difference(
         old_run = before.distinguishing_run(only_old, after)
     with in_new():
         return BehaviorDifference(old_run, after.distinguishing_run(only_new, before))
+
+
+def _unmatched_runs(old: ObservedGraph, new: ObservedGraph) -> tuple[Sequence[int] | None, Sequence[int] | None]:
+    old_classes, new_classes = bisimulation_classes(old, new)
+    only_old = find_unmatched_run(old, new, old_classes, new_classes)
+    return only_old, find_unmatched_run(new, old, new_classes, old_classes)
+
+
+def _have_same_ticks(old: Request, new: Request) -> bool:
+    before = clock_of(old.model)
+    after = clock_of(new.model)
+    return before is not None and after is not None and before.resolution == after.resolution
 
 
 @dataclass(frozen=True)
@@ -230,7 +270,7 @@ class VersionChange:
     is_exhaustive: bool = True
     """Whether the explorer gave all verdicts. Of those of several engines, only the outcomes are comparable."""
     figures: tuple[Figure, ...] = ()
-    """The bounds, probabilities and expected costs that have changed."""
+    """The bounds, durations, assumptions, probabilities and expected costs that have changed."""
 
     @property
     def is_none(self) -> bool:

@@ -229,6 +229,9 @@ def _call_closure(functions: Functions, names: set[str]) -> set[str]:
 
 
 def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
+    for decorator in function.decorator_list:
+        if isinstance(decorator, ast.Call) and ast.unparse(decorator.func).endswith("timeout"):
+            yield from _mutate_timeout({keyword.arg: keyword.value for keyword in decorator.keywords})
     for outer in (node for statement in function.body for node in ast.walk(statement)):
         if isinstance(outer, ast.stmt):
             yield from _mutate_statement(outer)
@@ -240,6 +243,19 @@ def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
                 yield node, kind, text
 
 
+def _mutate_timeout(arguments: dict[str | None, ast.expr]) -> Iterator[Mutation]:
+    if "after" not in arguments:
+        return
+    after = arguments["after"]
+    duration = after.body if isinstance(after, ast.Lambda) else after
+    ends = duration.elts if isinstance(duration, ast.Tuple | ast.List) else [duration]
+    for kind, operator in (("a duration is doubled", ast.Mult()), ("a duration is halved", ast.FloorDiv())):
+        texts = [ast.unparse(ast.BinOp(end, operator, ast.Constant(2))) for end in ends]
+        yield duration, kind, texts[0] if len(ends) == 1 else f"({', '.join(texts)})"
+    if len(ends) > 1:
+        yield duration, "a range of durations is its shortest", ast.unparse(ends[0])
+
+
 def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
     kinds = (type(inner), type(outer))
     return all(kind in _PRECEDENCE for kind in kinds) and _PRECEDENCE.index(kinds[0]) <= _PRECEDENCE.index(kinds[1])
@@ -249,6 +265,8 @@ def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
     match node:
         case ast.Expr(ast.Call(ast.Name("when"))):
             yield node, "a guard is dropped", "pass"
+        case ast.Expr(ast.Call(ast.Name("restart_timer"))):
+            yield node, "a timer is not restarted", "pass"
         case ast.Expr(ast.Call(ast.Attribute(attr="send"))):
             yield node, "a message is not sent", "pass"
             yield node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}"

@@ -2,9 +2,10 @@
 
 ``run_mutants`` first checks the original in the configurations of its suite, and with each common fault that the
 suite omits. Each mutant (``mutants.py``) then goes through these baselines in a worker. A configuration in which its
-state graph has the original's fingerprint is skipped. The mutant is *caught* if a verdict differs from the suite, and
-*noticed* if only recorded figures do. Otherwise it has *survived*, unless no configuration shows any difference in
-behavior, and it is *equivalent*. A survivor points to a missing property or configuration.
+state graph has the original's fingerprint is skipped, if that graph settles the verdicts. The mutant is *caught* if a
+verdict differs from the suite, and *noticed* if only recorded figures do. Otherwise it has *survived*, unless no
+configuration shows any difference in behavior, and it is *equivalent*. A survivor points to a missing property or
+configuration.
 """
 
 import hashlib
@@ -29,24 +30,30 @@ from conclave.base.waiting import await_result
 from conclave.base.worker import WorkerKilled
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.loading.find_model import files_read, find_model
+from conclave.checking.questions import further_questions, is_settled_by_graph
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
+from conclave.language.timeouts.clock import clock_of
+from conclave.regression.comparing.correspondence import scheduling
 from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference
 from conclave.regression.comparing.mutants import Mutant
 from conclave.regression.comparing.observations import packed_states
+from conclave.regression.comparing.probabilities import has_random_choices
+from conclave.regression.comparing.timing import changed_durations, further_difference
 from conclave.regression.suites.compare import compare
 from conclave.regression.suites.dead_rules import dead_rules
 from conclave.regression.suites.deciding import decide
 from conclave.regression.suites.excuses import with_excuses
-from conclave.regression.suites.ledger import Status
-from conclave.regression.suites.suite import Configuration
+from conclave.regression.suites.ledger import Status, Topic
+from conclave.regression.suites.suite import RULES_VERSION, Configuration
+from conclave.regression.suites.weaker_proofs import limits_entry
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run
 
 R = TypeVar("R")
@@ -88,6 +95,8 @@ class MutantResult:
     is_outside_suite: bool = False
     """Whether a property is violated, but in a configuration that no suite has."""
     failed_property: str = ""
+    caveats: tuple[str, ...] = ()
+    """What the claim that it is equivalent leaves out."""
 
 
 @dataclass(frozen=True)
@@ -99,6 +108,7 @@ class Baseline:
     is_new: bool = False
     excused: frozenset[str] = frozenset()
     """The subjects in which the original differs from a suite of an earlier version."""
+    is_settled_by_graph: bool = False
 
 
 def run_mutants(
@@ -178,7 +188,10 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     # Other engines, and saved runs, may go beyond the graph that fits into memory.
     is_graph_enough = config.engine == EXPLORER and not config.replay
     excused = frozenset(entry.subject for entry in checked.ledger.having(Status.EXCUSED))
-    return Baseline(config, fingerprint(_request(model, config)) if is_graph_enough else "", excused=excused)
+    request = _request(model, config)
+    is_settled = checked.run is not None and is_settled_by_graph(request, checked.run)
+    digest = fingerprint(request) if is_graph_enough else ""
+    return Baseline(config, digest, excused=excused, is_settled_by_graph=is_settled)
 
 
 def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
@@ -198,7 +211,8 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
         sizes={},
         counterexamples={},
     )
-    result = run_engine(_request(model, blank))
+    request = _request(model, blank)
+    result = run_engine(request)
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
         raise UsageError(f"{result.title} has a model error: fix this first")
 
@@ -207,8 +221,10 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
         expect={verdict.property: verdict.outcome for verdict in result.verdicts},
         never=tuple(dead_rules(blank, result) or ()),
         vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
+        recorded_with=RULES_VERSION,
+        limits=limits_entry(replace(blank, engine=AUTO), result),
     )
-    return Baseline(recorded, fingerprint(_request(model, blank)), is_new)
+    return Baseline(recorded, fingerprint(request), is_new, is_settled_by_graph=is_settled_by_graph(request, result))
 
 
 def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_time: float | None) -> MutantResult:
@@ -235,14 +251,18 @@ def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_tim
 def _classify(
     mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Baseline], deadline: Deadline
 ) -> MutantResult:
-    different = []
+    different: list[Configuration] = []
     noticed = False
+    other_results = []
+    caveats = []
     for base in baselines:
-        # The same state graph gives the same verdicts, so the properties need not be checked.
-        if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
+        request = _request(model, base.configuration, deadline)
+        has_same_graph = bool(base.fingerprint) and fingerprint(request) == base.fingerprint
+        if has_same_graph and base.is_settled_by_graph:
             continue
+        if not has_same_graph or further_questions(request.model, request.is_bounded):
+            different.append(base.configuration)
 
-        different.append(base.configuration)
         result = _check(model, base.configuration, deadline)
         deadline.check_time()
         differences = [d for d in compare(base.configuration, result).differences if d.subject not in base.excused]
@@ -266,15 +286,41 @@ def _classify(
                 is_outside_suite=base.is_new,
             )
         noticed |= bool(differences) and not base.is_new
+        other_results += [(base.configuration.name, str(d)) for d in differences if d.topic is not Topic.SIZE]
+        if any(verdict.horizon for verdict in result.verdicts):
+            caveats.append("up to the horizon")
+        if not has_same_graph and has_random_choices(request.model):
+            caveats.append("perhaps with other probabilities")
 
     # No property fails. What remains is whether the mutant behaves differently at all.
+    status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
     for config in different:
-        diff = behavior_difference(_request(original, config, deadline), _request(model, config, deadline))
+        evidence, left_out = _compare_behavior(_request(original, config, deadline), _request(model, config, deadline))
         deadline.check_time()
-        if not diff.is_none:
-            status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
-            return MutantResult(mutant, status, config.name, _describe(diff))
-    return MutantResult(mutant, MutantStatus.EQUIVALENT)
+        if evidence:
+            return MutantResult(mutant, status, config.name, evidence)
+        caveats.append(left_out)
+    if other_results:
+        return MutantResult(mutant, status, *other_results[0])
+    return MutantResult(mutant, MutantStatus.EQUIVALENT, caveats=tuple(sorted(set(filter(None, caveats)))))
+
+
+def _compare_behavior(original: Request, mutant: Request) -> tuple[str, str]:
+    """Return how the mutant differs, if it does, and what the comparison leaves out."""
+    diff = behavior_difference(original, mutant)
+    left_out = ""
+    if diff.is_none:
+        diff, left_out = further_difference(original, mutant)
+    if not diff.is_none:
+        return _describe(diff), left_out
+    if _resolution(original.model) != _resolution(mutant.model):  # their ticks cannot be compared
+        return "; ".join(map(str, changed_durations(original.model, mutant.model))), left_out
+    return "", left_out
+
+
+def _resolution(model: Model) -> int | None:
+    clock = clock_of(model)
+    return None if clock is None else clock.resolution
 
 
 def _describe(diff: BehaviorDifference) -> str:
@@ -291,7 +337,7 @@ def _describe(diff: BehaviorDifference) -> str:
 def _check(model: type[Model], configuration: Configuration, deadline: Deadline) -> Run:
     """Check a version of the model as ``conclave check`` does."""
     request = _request(model, configuration, deadline)
-    request = replace(request, properties=configuration.only, is_bounded=bool(configuration.bounded))
+    request = replace(request, properties=configuration.only)
     if configuration.engine != EXPLORER:
         request = replace(request, memory=default_memory() // usable_cores())
     elif configuration.only:
@@ -303,7 +349,15 @@ def _check(model: type[Model], configuration: Configuration, deadline: Deadline)
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
     bound = fit_sizes(instantiate(model, parameters_from_table(model, configuration.parameters)))
     deadline = deadline or Deadline()
-    return Request(bound, configuration.model, memory=SEARCH_BYTES, threads=1, deadline=deadline, has_company=True)
+    return Request(
+        bound,
+        configuration.model,
+        memory=SEARCH_BYTES,
+        threads=1,
+        deadline=deadline,
+        is_bounded=bool(configuration.bounded),
+        has_company=True,
+    )
 
 
 def fingerprint(request: Request) -> str:
@@ -318,6 +372,7 @@ def fingerprint(request: Request) -> str:
 
     places = exploration.native.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
+    digest.update(repr((_resolution(request.model), [*map(scheduling, request.model.rules)])).encode())
     for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
         digest.update(np.ascontiguousarray(part).tobytes())
     return digest.hexdigest()

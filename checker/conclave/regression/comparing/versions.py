@@ -18,11 +18,11 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.questions import FIRST_BUDGET, further_questions
 from conclave.checking.run_engine import limits_duplicates, run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
-from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of
 from conclave.regression.comparing.by_rules import RuleComparison
@@ -40,6 +40,12 @@ from conclave.regression.comparing.probabilities import (
     changed_distributions,
     has_random_choices,
 )
+from conclave.regression.comparing.timing import (
+    changed_assumptions,
+    changed_durations,
+    further_difference,
+    left_out_above,
+)
 from conclave.regression.suites.limits import bounds_of
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.subject import Traits
@@ -54,8 +60,6 @@ MANY_STATES = 20_000_000
 """Comparing two graphs of this size takes more than 10 GB."""
 SMALL_SYSTEM = 20_000
 """With fewer expressions, finding out whether the states are few takes about a second."""
-
-_FIRST_BUDGET = "of the runs with more than 1 early timeout, only the verdicts were compared (see early_timeouts=)"
 
 _FIRST_STEPS = 300
 _LATER_STEPS = 20_000
@@ -85,7 +89,8 @@ def compare_versions(
     """
     for request in (old, new):
         check_observed(request.model, visible)
-    return _Comparison(title, old, new, visible, in_old, in_new, until).decide()
+    change = _Comparison(title, old, new, visible, in_old, in_new, until).decide()
+    return replace(change, figures=(*changed_durations(old.model, new.model), *change.figures))
 
 
 class _Comparison:
@@ -167,9 +172,11 @@ class _Comparison:
             difference = self._rules.with_lines(difference)
         states = _count_states(before, after)
         evidence = f"by {plural(states, 'state')}"
-        if self._has_larger_budgets:
-            evidence += f"; {_FIRST_BUDGET}"
-        change = self._change(before, after, difference, evidence=_limited(evidence, limits))
+        if difference.is_none:
+            difference, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
+            evidence = "; ".join(filter(None, [evidence, left_out]))
+        figures = tuple(changed_assumptions(before, after))
+        change = self._change(before, after, difference, evidence=_limited(evidence, limits), figures=figures)
         if change.is_none and (undecided := change.undecided()):
             reason = f"the runs are the same, but their fairness may differ: {', '.join(undecided)} is not decided"
             return replace(change, difference=BehaviorDifference(unknown=reason))
@@ -261,7 +268,7 @@ class _Comparison:
     @property
     def _has_larger_budgets(self) -> bool:
         """Whether the verdicts cover more early timeouts than the states and the compiled rules do."""
-        return any(has_unstated_budget(r.model) and not r.is_bounded for r in (self._old, self._new))
+        return any(further_questions(r.model, r.is_bounded) for r in (self._old, self._new))
 
     @property
     def _found(self) -> BehaviorDifference | None:
@@ -270,11 +277,13 @@ class _Comparison:
     @property
     def _proof(self) -> str:
         """How the versions are known to be the same. A proof about sizes that may be too small does not count."""
-        if has_unstated_budget(self._old.model) != has_unstated_budget(self._new.model):
+        if len(further_questions(self._old.model)) != len(further_questions(self._new.model)):
             return ""  # auto compiles as 1 does, but its verdicts cover more
         rules = self._rules
         if rules is None or rules.has_model_error or (rules.has_open_sizes and not self._sizes_suffice):
             return ""
+        if rules.proof and rules.has_open_sizes and self._has_larger_budgets:  # these may need more room
+            return f"{rules.proof}; {left_out_above(FIRST_BUDGET)}"
         return rules.proof
 
     def _proved(self) -> VersionChange:

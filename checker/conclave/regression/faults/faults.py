@@ -7,12 +7,13 @@ it reads. The source does not tell a budget from a protection, so each plausible
 fault. ``switched_off`` gives the configuration without faults, from which each row starts.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.checking.questions import default_timing
 from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in, reachable_names
@@ -26,7 +27,9 @@ from conclave.language.params import Parameter
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
 
@@ -79,8 +82,8 @@ GENERAL = (
 )
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
-EARLY_TIMEOUT = Fault("early timeout", {EARLY_TIMEOUTS: 1})
-"""A fault of the models with ``@timeout``. In others, a parameter of this name is the model's own."""
+_TIMING = {SLOW_LINKS: "slow link", EARLY_TIMEOUTS: "early timeout"}
+"""The faults of the models with ``@timeout``. In others, a parameter of such a name is the model's own."""
 
 _OFF = {**{name: 0 for fault in GENERAL for name in fault.values}, "order": FIFO, "links": Topology.ALL}
 _ENVIRONMENT = ("conclave.language.", "conclave.systems.actors.", "conclave.systems.programs.")
@@ -99,8 +102,7 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     """Return one of each fault that a model has a parameter for: those of the environment, then its own."""
     general = _general_parameters(cls)
     faults = [fault for fault in GENERAL if general >= fault.values.keys()]
-    if has_timeouts(cls):
-        faults.append(EARLY_TIMEOUT)
+    faults += [Fault(_TIMING[name], {name: 1}) for name in default_timing(cls)]
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):
@@ -117,14 +119,30 @@ def faults_of(cls: type[Model]) -> list[Fault]:
 def switched_off(cls: type[Model]) -> dict[str, Any]:
     """Return each parameter that allows a fault, with the value that allows none."""
     values = {name: off for name, off in _OFF.items() if name in _general_parameters(cls)}
-    if has_timeouts(cls):
-        values[EARLY_TIMEOUTS] = 0
+    values |= dict.fromkeys(default_timing(cls), 0)
     for fault in faults_of(cls):
         # A parameter that the algorithm reads, too, may choose a variant of it, and so keeps its value.
         for name in set(_switches(cls, fault.rule) if fault.rule else fault.values) - values.keys():
             default = cls.declared_parameters[name].default
             values[name] = FIFO if isinstance(default, type(FIFO)) else type(default)(0)
     return {name: off for name, off in values.items() if accepts(cls.declared_parameters[name], off)}
+
+
+def with_default_timing(cls: type[Model], fault: Fault, given: Collection[str]) -> Fault:
+    """Add the faults of timing that ``conclave run`` has, unless their parameters are ``given``."""
+    defaults = default_timing(cls)
+    timing = {name: value for name, value in defaults.items() if value and name not in (*given, *fault.values)}
+    names = [fault.name] if fault.values else []
+    names += [f"{_TIMING[name]}s" for name in timing]
+    return Fault(" + ".join(names), {**fault.values, **timing}, is_variant=fault.is_variant)
+
+
+def in_units_of(model: Model, fault: Fault) -> Fault:
+    """A drift of 1 among durations in milliseconds would be harmless, and would make each millisecond a tick."""
+    clock = clock_of(model)
+    if clock is None or fault not in GENERAL or "drift" not in fault.values:
+        return fault
+    return Fault(fault.name, {"drift": clock.resolution})
 
 
 def accepts(parameter: Parameter, value: Any) -> bool:
@@ -145,12 +163,19 @@ def has_no_fault(model: Model) -> bool:
 def why_refused(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str:
     """Return why a model of rules with the parameters ``given`` refuses a fault; empty if it can be checked."""
     try:
-        instantiate(cls, {**given, **fault.values})
+        model = instantiate(cls, {**given, **fault.values})
     except NoEffect as refusal:
         return refusal.reason
     except UsageError as refusal:
         return next((_REFUSALS[name] for name in fault.values if name in _REFUSALS), str(refusal))
+    if fault.name == _TIMING[SLOW_LINKS] and not fault.rule and not has_timed_links(model):
+        return "no message has to arrive in time"
     return ""
+
+
+def has_timed_links(model: Model) -> bool:
+    clock = clock_of(model)
+    return clock is not None and bool(clock.links)
 
 
 def rules_of(model: Model, fault: Fault) -> list[str]:

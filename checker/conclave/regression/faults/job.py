@@ -25,7 +25,8 @@ from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.regression.faults.faults import Fault, rules_of, switched_off
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.regression.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
@@ -267,6 +268,10 @@ class RowCheck:
             outcomes.append(Outcome.UNKNOWN)
             reasons.append(f"{name} is not checked: {result.left_out[name]}")
 
+        caveat = caveat_of(holding or by_outcome[Outcome.HOLDS])
+        if has_timed_links(result.model) and not result.model.parameters[SLOW_LINKS]:
+            caveat = f" with no slow link{caveat}"
+
         idle = idle_parameters(result)
         has_effect = any(name not in idle for name in self._fault.values)
         row = question.row(self._fault, overall(outcomes))
@@ -276,7 +281,7 @@ class RowCheck:
             violations=violations,
             holding=tuple(verdict.property for verdict in holding),
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
-            caveat=caveat_of(holding or by_outcome[Outcome.HOLDS]),
+            caveat=caveat,
             vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
             limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
             reason=reasons[0] if reasons else "",

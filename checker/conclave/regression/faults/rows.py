@@ -9,7 +9,7 @@ command prints these objects, and the Python interface returns them.
 import builtins
 import shlex
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, NoReturn
 
 from conclave.base.errors import UsageError
@@ -17,8 +17,9 @@ from conclave.base.numerals import plural
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.assumptions import timing_limits
 from conclave.semantics.results.election_properties import election_property_names
-from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome, Verdict
 
@@ -45,10 +46,19 @@ def caveat_of(holding: Sequence[Verdict]) -> str:
     if len(qualifiers) == 1:
         return qualifiers.pop()
 
-    caveat = "".join(dict.fromkeys(verdict.limit_qualifier for verdict in holding))
+    proofs = [verdict for verdict in holding if verdict.is_proof]
+    caveat = _weakest(proofs).limit_qualifier if proofs else ""
     if vacuous := [verdict.property for verdict in holding if verdict.vacuous]:
         caveat += f"; {', '.join(vacuous)} only vacuously"
     return caveat
+
+
+def _weakest(proofs: Sequence[Verdict]) -> Verdict:
+    """Return a verdict that has the limits of all these."""
+    limits = dict.fromkeys(limit for proof in proofs for limit in proof.limits if limit.kind is not LimitKind.TIMING)
+    timing = timing_limits(one for proof in proofs for one in proof.assumptions)
+    weakest = max(proofs, key=lambda proof: proof.is_almost_sure)
+    return replace(weakest, extent=replace(weakest.extent, limits=(*limits, *timing)))
 
 
 def command_line(subcommand: str, model: str, parameters: Mapping[str, str], *options: str) -> str:

@@ -1,12 +1,15 @@
 """Shares the cores and the time among the rows of the table of faults.
 
 A row of a program has two jobs: live runs, which find most violations within seconds, and a search for the proof.
+
+A row has no fault of timing, or else an algorithm that relies on timing would fail in all of them. But ``conclave run``
+has such faults by default. So if a model survives them alone, each row that it survives is checked again with them.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
@@ -16,6 +19,7 @@ from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interrupti
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler
 from conclave.base.worker import Worker, wait_for_message
+from conclave.checking.questions import default_timing
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.regression.faults import faults
@@ -38,6 +42,8 @@ _PROVING_PART = 0.3
 """After this part of the time, the proofs of a program wait until each row has had its live runs."""
 _FIRST_PROOF_PART = 0.25
 """The search without faults does not wait before it has had this part of the time."""
+_TIMING_SHARE = 0.25
+"""A row that is checked again with the default timing must leave time for those that have no answer yet."""
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
@@ -73,6 +79,7 @@ class FaultSchedule:
             for trial in singles:
                 trial.no_effect = faults.why_refused(question.cls, question.values, trial.fault)
         self._trials = [self._first, *singles, *(self._pairs(singles) if pairs else ())]
+        self._add_default_timing(singles)
         self._scheduler = Scheduler(self._cores)
         self._on_row: Callable[[FaultRow], None] = lambda row: None
 
@@ -91,7 +98,7 @@ class FaultSchedule:
     @property
     def candidates(self) -> list[FaultRow]:
         """The rows that the table may get."""
-        return [trial.row for trial in self._trials if not trial.no_effect]
+        return [trial.row for trial in self._trials if not trial.no_effect and not trial.awaited]
 
     # The rows
 
@@ -120,7 +127,7 @@ class FaultSchedule:
             is_refused = self._advisor.refused_faults & values.keys()
             is_new = all(values != known.values for known in singles)
             if values and is_new and not self._question.given & values.keys() and not is_refused:
-                singles.append(replace(fault, values=values))
+                singles.append(faults.in_units_of(self._model, replace(fault, values=values)))
         return [fault for fault in singles if self._is_accepted(fault)]
 
     def _is_accepted(self, fault: Fault) -> bool:
@@ -136,14 +143,32 @@ class FaultSchedule:
             if self._is_accepted(pair)
         ]
 
+    def _add_default_timing(self, singles: list[Trial]) -> None:
+        question = self._question
+        names = {name for name, value in default_timing(question.cls).items() if value}
+        timing = [trial for trial in singles if names & trial.fault.values.keys() and not trial.no_effect]
+        for plain in [self._first, *singles] if timing else []:
+            trial = self._new_trial(faults.with_default_timing(question.cls, plain.fault, question.given))
+            if plain.no_effect or any(trial.row.parameters == known.row.parameters for known in self._trials):
+                continue
+            trial.awaited = (plain, *timing)
+            self._trials.append(trial)
+            if plain is self._first:
+                timing.append(trial)
+            else:
+                trial.search.share = _TIMING_SHARE
+
     def _why_idle(self, trial: Trial) -> str:
         """Return why a row is not checked, as far as is known. Any job may yet show that its fault matters."""
+        if any(other.is_refuted or self._why_idle(other) for other in trial.awaited):
+            return "it would add nothing"
         reasons = (self._idle[name] for name in trial.fault.values if name in self._idle)
         of_parts = (part.no_effect for part in trial.parts if part.fault.is_variant and part.no_effect)
         return trial.no_effect or next(reasons, "") or next(of_parts, "")
 
     def _open_trials(self) -> list[Trial]:
-        return [trial for trial in self._trials if not self._why_idle(trial) and not trial.is_over]
+        due = (trial for trial in self._trials if all(other.is_shown for other in trial.awaited))
+        return [trial for trial in due if not self._why_idle(trial) and not trial.is_over]
 
     # The turns
 
@@ -299,15 +324,16 @@ class FaultSchedule:
 
         trial.row = row
         trial.is_shown = True
-        self._on_row(row)
+        if trial.is_listed:
+            self._on_row(row)
 
     def _table(self, deadline: Deadline) -> FaultTable:
         rows = []
         for trial in self._trials:
-            if trial.is_shown:
+            if trial.is_listed:
                 rows.append(replace(trial.row, rendered={**trial.row.rendered, RECORD: trial.record}))
 
-        singles = [trial for trial in self._trials if not trial.parts and not trial.is_shown]
+        singles = [trial for trial in self._trials if not (trial.parts or trial.awaited or trial.is_shown)]
         not_tried = {trial.fault.name: self._why_idle(trial) for trial in singles if not trial.fault.is_variant}
         not_tried |= dict.fromkeys(self._faults_without_switch(), _NO_SWITCH)
         warnings = sorted_warnings(warning for row in rows[:1] for warning in row.warnings)
@@ -327,8 +353,14 @@ class FaultSchedule:
         seen = {name for trial in self._trials for name in (trial.fault.rule, *(trial.enabled or ()))}
         return [name.replace("_", " ") for name in faults.permanent_faults(self._model) if name not in seen]
 
+    def _notes_on_timing(self) -> Iterator[str]:
+        again = [trial for trial in self._trials if trial.is_shown and not trial.is_listed]
+        for outcome, words in ((Outcome.HOLDS, "no violation"), (Outcome.UNKNOWN, "not decided")):
+            if names := [trial.awaited[0].fault.name for trial in again if trial.row.outcome is outcome]:
+                yield f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
+
     def _notes(self, rows: list[FaultRow]) -> list[str]:
-        notes = []
+        notes = list(self._notes_on_timing())
         if len(self._trials) == 1 and not self._given_faults():
             notes.append("the model has no parameter for a fault; derive it from Crashes, or see conclave help faults")
         if rows[0].violations and len(rows) > 1:

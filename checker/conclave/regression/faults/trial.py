@@ -52,6 +52,7 @@ class Trial:
 
     row: what is known so far, which is final once it ``is_shown``.
     parts: for a pair, its two faults.
+    awaited: for a fault with the default timing, the rows that must not be violated. It gets a row only if it is.
     no_effect, enabled, swept, brief, outage: see ``Report``.
     losses: why jobs have ended without an answer.
     max_seconds: when the row is final, although some properties are undecided.
@@ -61,6 +62,7 @@ class Trial:
     jobs: list[Job]
     row: FaultRow
     parts: tuple[Trial, ...] = ()
+    awaited: tuple[Trial, ...] = ()
     is_shown: bool = False
     no_effect: str = ""
     enabled: frozenset[str] | None = None
@@ -74,6 +76,10 @@ class Trial:
     @property
     def is_refuted(self) -> bool:
         return bool(self.row.violations)
+
+    @property
+    def is_listed(self) -> bool:
+        return self.is_shown and (not self.awaited or self.row.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
 
     @property
     def is_over(self) -> bool:

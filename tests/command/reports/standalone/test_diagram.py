@@ -18,7 +18,7 @@ from tests.command.reports.examples import Hasty, busy_run
 
 def opened_at(browser: Browser, path: Path, model: Model, *steps: str) -> None:
     """Open the page of a model at the end of a run; no properties of runs are checked."""
-    standalone_page("model", model, lambda names: Run(model, "model", {}, ())).save(path)
+    standalone_page("model", model, lambda: Run(model, "model", {}, ())).save(path)
     browser.open(f"{path.as_uri()}#{len(steps)}/0/{'/'.join(quote(step, safe='') for step in steps)}")
 
 

@@ -32,9 +32,11 @@ from conclave import (
     within,
 )
 from conclave.base.errors import UsageError
+from conclave.checking.sizes.sizing import fit_sizes
 from conclave.command.reports.standalone import standalone_page
 from conclave.models.bully import Bully
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Run
 from tests.command.reports.browser import Browser
 from tests.command.reports.examples import Hasty
 from tests.language.test_data_types import Asking
@@ -56,6 +58,12 @@ def opened(browser: Browser, path: Path, model: type[Model], **parameters: Any) 
     browser.open(path.as_uri())
 
 
+def opened_without_verdicts(browser: Browser, path: Path, model: Model) -> None:
+    """Open a page that has to check the state properties itself."""
+    standalone_page.standalone_page("model", model, lambda: Run(model, "model", {}, ())).save(path)
+    browser.open(path.as_uri())
+
+
 @pytest.mark.parametrize("faults", [{}, {"crashes": 1, "restarts": 1}])
 def test_verdicts_are_those_of_conclave(chromium: Browser, tmp_path: Path, faults: dict[str, int]) -> None:
     opened(chromium, tmp_path / "page.html", Hasty, n=2, **faults)
@@ -67,12 +75,17 @@ def test_verdicts_are_those_of_conclave(chromium: Browser, tmp_path: Path, fault
         for one in check(Hasty, n=2, **faults).verdicts
         if (one.property, one.outcome.value) != ("no model error", "holds")
     }
+    opened_without_verdicts(chromium, tmp_path / "bare.html", Hasty(n=2, **faults))
+    own = asked(chromium, "check", {})["verdicts"]
+    assert own and all(told[one["property"]] == (one["outcome"], len(one.get("steps", ""))) for one in own)
     assert chromium.errors() == []
 
 
 @pytest.mark.middle
 def test_the_page_finds_as_many_states_as_conclave(chromium: Browser, tmp_path: Path) -> None:
-    opened(chromium, tmp_path / "page.html", Bully, n=2, crashes=UNLIMITED, restarts=UNLIMITED)
+    opened_without_verdicts(
+        chromium, tmp_path / "page.html", fit_sizes(Bully(n=2, crashes=UNLIMITED, restarts=UNLIMITED))
+    )
     run = check(Bully, n=2, crashes=UNLIMITED, restarts=UNLIMITED)
     assert run.figures is not None
     told = {one["property"]: one["reason"] for one in asked(chromium, "check", {})["verdicts"]}
@@ -276,6 +289,6 @@ def wide_model(low: int, high: int) -> type[Model]:
 @pytest.mark.parametrize("low", [5, 0, -5, -(2**30), 1 - 2**31])
 def test_wide_integers_survive_packing(chromium: Browser, tmp_path: Path, low: int) -> None:
     for high in (9, 2**30, 2**31 - 2):
-        opened(chromium, tmp_path / f"{high}.html", wide_model(low, high))
+        opened_without_verdicts(chromium, tmp_path / f"{high}.html", wide_model(low, high)())
         verdict = next(v for v in asked(chromium, "check", {})["verdicts"] if v["property"] == "below top")
         assert (verdict["outcome"], len(verdict.get("steps", ()))) == ("violated", 2), high

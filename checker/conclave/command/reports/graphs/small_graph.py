@@ -93,6 +93,7 @@ def describe_leaders(model: Model, state: State) -> tuple[str, str]:
 def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> SmallGraph:
     """Explore a small model with the reference interpreter, omitting steps that end in a model error.
 
+    The title gets a remark if there are such steps, or steps that a bound cuts off.
     Raises ``UsageError`` if there are more than ``max_states`` states.
     """
     interpreter = Interpreter(model)
@@ -102,9 +103,11 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     rules = {rule.name: rule for rule in model.rules}
 
     edges = []
+    has_errors = False
     for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
             if outcome.state is None:
+                has_errors = True
                 continue
             if outcome.state not in numbers:
                 if len(numbers) >= max_states:
@@ -112,6 +115,12 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
                 numbers[outcome.state] = len(numbers)
                 states.append(outcome.state)
             edges.append(_edge(model, rules[outcome.step.rule], outcome.step, source, numbers[outcome.state]))
+
+    title = title or type(model).__name__
+    if any(map(interpreter.is_at_horizon, states)):
+        title += ", up to the horizon"
+    if has_errors:
+        title += ", without the steps that end in a model error"
 
     non_terminal = {edge.source for edge in edges}
     vertices = []
@@ -125,7 +134,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
             )
         )
 
-    return SmallGraph(title or type(model).__name__, tuple(vertices), tuple(edges), tuple(states))
+    return SmallGraph(title, tuple(vertices), tuple(edges), tuple(states))
 
 
 def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda vertex: vertex.group) -> SmallGraph:

@@ -124,7 +124,10 @@ class StepSimulator:
         if verdict.trace is not None and Traits.of(self.model).has_timeline:
             entry["timeline"] = trace_text(verdict.trace)
             return entry | self._repeated_json(verdict.trace)
-        return entry | self.trace_json(verdict.trace)
+        steps = self.trace_json(verdict.trace)
+        if verdict.trace is not None and not steps:
+            entry["timeline"] = trace_text(verdict.trace)
+        return entry | steps
 
     def _repeated_json(self, trace: Trace) -> dict[str, Any]:
         """Like ``trace_json``, for programs. Another binding of them may have other ticks and choices."""

@@ -1,6 +1,6 @@
 """Assembles the standalone page from the live page's client and a script that answers its requests locally."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
 from os import PathLike, fspath
@@ -9,8 +9,9 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
+from conclave.checking.questions import first_question
 from conclave.checking.run_engine import check_with_open_sizes
-from conclave.command.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
+from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.command.reports.page import client_script, live_page
 from conclave.command.reports.standalone.javascript import as_script, js_literal, packing_functions
@@ -26,12 +27,9 @@ from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.model_properties import (
     state_properties,
-    step_and_reachability_properties,
-    temporal_properties,
 )
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.transitions.system import count_initial
 
 MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""
@@ -62,18 +60,15 @@ class StandalonePage:
         return str(element("iframe", srcdoc=self.html, title=self.title, style="width: 100%; height: 700px; border: 0"))
 
 
-def standalone_page(
-    name: str, model: Model, check: Callable[[Sequence[str]], Run], limit: int | None = None
-) -> StandalonePage:
-    """Build the page of a model. It checks state properties in the browser.
+def standalone_page(name: str, model: Model, check: Callable[[], Run], limit: int | None = None) -> StandalonePage:
+    """Build the page of a model. Its steps are those of the first question.
 
     name: the name by which the user selected the model.
-    check: checks the named properties in advance. It receives those that the page cannot check: temporal properties,
-        and all properties if the page omits some initial states.
+    check: gives the verdicts. For a state property without one, the page searches the states in the browser.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     """
     unclaimed = unclaimed_properties(type(model))
-    title = title_of(name, model)
+    title = title_of(name, first_question(model))
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     model = Checker.of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
     system = compile_model(model, properties)
@@ -85,11 +80,7 @@ def standalone_page(
             "explore the model without --output"
         )
 
-    names = [prop.name for prop in temporal_properties(model) if prop.name not in unclaimed]
-    names += [prop.name for prop in step_and_reachability_properties(model)]
-    if count_initial(model) > MAX_INITIAL_STATES:
-        names = [*(prop.name for prop in properties), *names]
-    verdicts = check(names).verdicts if names else ()
+    verdicts = check().verdicts
     shown = [v for v in verdicts if (v.property, v.outcome) != (NO_MODEL_ERROR.name, Outcome.HOLDS)]
 
     script = _model_script(ModelData(system, properties, title, shown))
@@ -153,7 +144,7 @@ def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool =
         return EmbeddedExplorer(run, element_id, None)
 
     try:
-        page = standalone_page(run.name, run.model, lambda names: run, MAX_EMBEDDED_INSTANCES)
+        page = standalone_page(run.name, run.model, lambda: run, MAX_EMBEDDED_INSTANCES)
     except ConclaveError:
         page = None  # A model that no page can hold still gets its report.
     return EmbeddedExplorer(run, element_id, page)

@@ -1,0 +1,68 @@
+"""The questions that a model and its parameters stand for. Every command takes them from here.
+
+The first question is the model as it is bound. If its early timeouts are left open, further ones follow with more of
+them. ``run_engine`` asks each of these, and beyond its horizon, too. So the states of the bound model do not settle a
+verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that question.
+"""
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from conclave.language.model import Model
+from conclave.language.parameter_text import parse_parameters
+from conclave.language.params import UNLIMITED
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
+from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Run
+
+FIRST_BUDGET = 1
+FALLBACK_BUDGET = 3
+"""The early timeouts that are covered if any number is too many: each of three nodes may time out once."""
+
+
+@dataclass(frozen=True)
+class Question:
+    """The ``configuration`` that the user has given, with ``budget`` early timeouts, for one engine."""
+
+    configuration: Model
+    budget: int
+    engine: str = EXPLORER
+
+    @cached_property
+    def model(self) -> Model:
+        return with_early_timeouts(self.configuration, self.budget)
+
+    @property
+    def is_sample(self) -> bool:
+        return self.engine == SIMULATE
+
+
+def first_question(model: Model) -> Model:
+    """Return the model for a command that has room for one question only. Its title then shows what is covered."""
+    return Question(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
+
+
+def further_questions(model: Model, is_bounded: bool = False) -> list[Question]:
+    """Return the searches, each of which covers those after it, and then a sample of what they may leave out."""
+    if is_bounded or not has_unstated_budget(model):
+        return []
+    searches = [Question(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
+    return [*searches, Question(model, UNLIMITED, SIMULATE)]
+
+
+def is_settled_by_graph(request: Request, result: Run) -> bool:
+    """Return whether the state graph of the first question determines these verdicts."""
+    has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
+    return request.is_bounded or not (has_horizon or further_questions(request.model))
+
+
+def default_timing(cls: type[Model]) -> dict[str, Any]:
+    """Return the parameters for the faults of timing, each with the value that a check has unless one is given."""
+    names = [SLOW_LINKS] if has_durations(cls) else []
+    if has_timeouts(cls):
+        names.append(EARLY_TIMEOUTS)
+    supplied = parse_parameters(cls, ())
+    return {name: supplied.get(name, cls.declared_parameters[name].default) for name in names}

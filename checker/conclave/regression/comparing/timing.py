@@ -1,0 +1,116 @@
+"""What two versions may differ in although the graphs of their first question agree: timing, and assumptions."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import nullcontext, suppress
+from dataclasses import replace
+
+from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.numerals import plural
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.questions import FIRST_BUDGET, further_questions
+from conclave.checking.run_engine import dispatch
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.clock import clock_of
+from conclave.regression.comparing.correspondence import renamed_rules
+from conclave.regression.comparing.difference import (
+    DEFAULT_OBSERVED,
+    BehaviorDifference,
+    EnterTree,
+    Figure,
+    behavior_difference,
+)
+from conclave.regression.suites.limits import assumptions_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import Assumption, gained
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.trace_text import join_with_and
+
+_MAX_STATES = 200_000
+"""Comparing two graphs of this size takes a few seconds, and ``mutate`` does so for many mutants."""
+
+
+def further_difference(
+    old: Request,
+    new: Request,
+    observed: Sequence[str] = DEFAULT_OBSERVED,
+    in_old: EnterTree = nullcontext,
+    in_new: EnterTree = nullcontext,
+) -> tuple[BehaviorDifference, str]:
+    """Compare the runs of the widest further question that fits. Also return what that leaves out, if anything."""
+    questions = further_questions(old.model, old.is_bounded) or further_questions(new.model, new.is_bounded)
+    if not questions:
+        return BehaviorDifference(), ""
+
+    with suppress(GaveUp, MemoryError), interruptible(old.deadline):
+        for budget in [question.budget for question in questions if not question.is_sample]:
+            before = _if_it_fits(old, budget, in_old)
+            after = before and _if_it_fits(new, budget, in_new)
+            if before and after:
+                difference = behavior_difference(before, after, observed, in_old, in_new)
+                if not difference.unknown:
+                    return difference, left_out_above(budget)
+    return BehaviorDifference(), left_out_above(FIRST_BUDGET)
+
+
+def left_out_above(budget: int) -> str:
+    if budget == UNLIMITED:
+        return ""
+    runs = f"the runs with more than {plural(budget, 'early timeout')}"
+    return f"of {runs}, only the verdicts were compared (see early_timeouts=)"
+
+
+def _if_it_fits(request: Request, budget: int, entered: EnterTree) -> Request | None:
+    """Return the request with sizes that suffice for this budget. A version that states its own keeps that."""
+    with entered():
+        model = next((one.model for one in further_questions(request.model) if one.budget == budget), request.model)
+        sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), max_states=_MAX_STATES)
+        result = call_on_large_stack(lambda: dispatch(sizing, EXPLORER))
+    return replace(request, model=result.model) if result.figures and result.figures.complete else None
+
+
+def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
+    """Yield what only one version assumes for a property that both prove."""
+    renamed = renamed_rules(old.model, new.model)
+    proofs = {verdict.property: verdict for verdict in old.verdicts if verdict.is_proof}
+    groups: dict[tuple[str, str], list[str]] = {}
+    for verdict in new.verdicts:
+        if verdict.is_proof and verdict.property in proofs:
+            before = assumptions_of(proofs[verdict.property], old.model, with_limits=False)
+            after = assumptions_of(verdict, new.model, with_limits=False)
+            after = [replace(one, subject=renamed.get(one.subject, one.subject)) for one in after]
+            groups.setdefault((_beyond(before, after), _beyond(after, before)), []).append(verdict.property)
+
+    for (dropped, added), names in groups.items():
+        if added:
+            yield Figure(join_with_and(names), "holds", f"holds by a weaker proof, which is limited to: {added}")
+        if dropped:
+            yield Figure(join_with_and(names), f"holds, limited to: {dropped}", "holds beyond that")
+
+
+def _beyond(own: Sequence[Assumption], other: Sequence[Assumption]) -> str:
+    return "; ".join(dict.fromkeys(map(str, gained(own, [one.stored for one in other]))))
+
+
+def changed_durations(old: Model, new: Model) -> Iterator[Figure]:
+    """States count ticks, so they stay the same if all durations are doubled."""
+    before = _durations(old)
+    after = _durations(new)
+    return (Figure(name, text, after[name]) for name, text in before.items() if after.get(name, text) != text)
+
+
+def _durations(model: Model) -> dict[str, str]:
+    """A duration that depends on the state is left to the comparison of runs."""
+    clock = clock_of(model)
+    if clock is None:
+        return {"the resolution of time": "no durations"}
+
+    by_rule: dict[str, list[str]] = {}
+    for timer in clock.timers.values():
+        if timer.duration is not None and timer.timeout.has_deadline:
+            ends = dict.fromkeys(str(ticks * clock.resolution) for ticks in timer.duration)
+            by_rule.setdefault(timer.timeout.rule.name, []).append(" to ".join(ends))
+    texts = {f"the duration of {name}": ", ".join(dict.fromkeys(each)) for name, each in by_rule.items()}
+    return {**texts, "the resolution of time": str(clock.resolution)}
