@@ -39,6 +39,8 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         data["bounds"] = {cost.what: cost_as_dict(cost) for cost in result.costs}
     if result.outage is not None:
         data["without_leader"] = result.outage.as_dict()
+    if result.failover is not None:
+        data["without_leader"] = result.failover.as_dict()
     if result.chances is not None:
         data["chances"] = chances_as_dict(result.chances)
 

@@ -58,6 +58,7 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
     traces = PARAGRAPH.join(filter(None, [traces, *map(_failed_proof_text, result.verdicts)]))
     if everything:
         traces = PARAGRAPH.join(filter(None, [traces, _outage_text(result, diagram)]))
+    traces = PARAGRAPH.join(filter(None, [traces, _failover_text(result, everything)]))
     footer = [_hidden_traces_hint(violated, shown)]
     if witnesses != reached:
         footer.append("add --all to see the run to each state that is reached\n")
@@ -96,6 +97,15 @@ def _outage_text(result: Run, diagram: bool) -> str:
     timeline = Narrator.of(trace.model).timeline(trace, True)
     assert timeline is not None
     return f"the longest time without a leader: {result.outage}{PARAGRAPH}{_format_timeline(timeline, True, diagram)}"
+
+
+def _failover_text(result: Run, everything: bool) -> str:
+    """Format the run with the longest time without a leader. If that has no limit, the run is shown unasked."""
+    failover = result.failover
+    if failover is None or failover.trace is None or not (everything or failover.time is None):
+        return ""
+    run = _format_trace(result.verdict("recovery"), failover.trace, everything=False, diagram=True)
+    return f"the longest time without a leader: {failover}{PARAGRAPH}{run}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:
@@ -152,6 +162,8 @@ def verdicts_text(result: Run) -> str:
             status = colorize("unknown", Outcome.UNKNOWN)
         else:
             status = _status_text(verdict, result.verdicts[0])
+        if verdict.failover is not None and verdict.is_proof:
+            status += f"; longest time without a leader: {verdict.failover}"
         if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
             status = status.replace(" (see is_rightful)", "")
         lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
@@ -267,7 +279,7 @@ def _format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str
 def _explains_itself(name: str, model: Model) -> bool:
     """Return whether the property describes its violation in text, so that a diagram without values suffices."""
     return any(p.name == name and p.told_by is not None for p in state_properties(model)) or any(
-        p.name == name and bool(p.hints.told_by or p.hints.otherwise) for p in temporal_properties(model)
+        p.name == name and bool(p.hints.told_by or p.hints.otherwise) for p in temporal_properties(model, [name])
     )
 
 

@@ -165,6 +165,16 @@ def has_ended(m: Election, i: int) -> bool:
     return m.__has_has_ended__ and m.has_ended(i)
 
 
+def lacks_leader(m: Election) -> bool:
+    """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end."""
+    return (
+        not any(m.is_alive(i) and m.is_leader(i) for i in m.Node)
+        and m.can_elect()
+        and not any(m.paused[i] or (m.__has_hangs__ and m.hung[i]) for i in m.Node)
+        and not any(m.broken[i][j] or m.suspected[i][j] for i in m.Node for j in m.Node)
+    )
+
+
 def has_lasting_cuts(m: Election) -> bool:
     """Return whether links may stay broken with these parameters."""
     return m.links == Topology.ANY or (m.__has_cut_links__ and m.cut_links != 0) or m.__breaks_links__

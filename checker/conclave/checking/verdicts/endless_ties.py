@@ -5,6 +5,8 @@ goes on from some state, and a property would hold there for no reason.
 """
 
 from dataclasses import replace
+from functools import partial
+from operator import is_
 from weakref import WeakKeyDictionary
 
 import numpy as np
@@ -48,15 +50,11 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
     """Return the states from which a run without faults ends, meets the horizon, or goes on forever without ties."""
     graph = runs.graph
     rules = runs.exploration.system.rules
-    rule_of_label = runs.labels.rules()
 
-    def transitions(is_meant: list[bool]) -> BoolArray:
-        return np.asarray(np.array(is_meant)[rule_of_label][graph.labels])
-
-    is_regular = transitions([rule.kind is not RuleKind.FAULT and rule not in HORIZONS for rule in rules])
-    is_tie = transitions([rule.is_clocked_tie for rule in rules])
-    may_end = ~_sources(graph, is_regular & transitions([rule.is_fair for rule in rules]))
-    is_cut_off = _sources(graph, transitions([rule is HORIZONS[0] for rule in rules]))
+    is_regular = runs.transitions_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
+    is_tie = runs.transitions_of(lambda rule: rule.is_clocked_tie)
+    may_end = ~_sources(graph, is_regular & runs.transitions_of(lambda rule: rule.is_fair))
+    is_cut_off = _sources(graph, runs.transitions_of(lambda rule: rule is HORIZONS[0]))
 
     without_ties = graph.restricted(is_regular & ~is_tie)
     everywhere = np.zeros(graph.states, np.int32)
@@ -66,10 +64,10 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
 
     # A loop in which time passes is fair to timeouts and messages. It must not put off a plain rule either.
     is_lasting = np.zeros(graph.states, np.bool_)
-    is_lasting[component_of_source[is_in_loop & transitions([rule.timing is Timing.TICK for rule in rules])]] = True
-    for plain in (rules[k] for k in np.unique(rule_of_label)):
+    is_lasting[component_of_source[is_in_loop & runs.transitions_of(lambda rule: rule.timing is Timing.TICK)]] = True
+    for plain in (rules[k] for k in np.unique(runs.labels.rules())):
         if plain.kind is RuleKind.RULE and plain.is_fair and plain.timing is Timing.LATE and not plain.expiry:
-            is_of_rule = is_regular & transitions([rule is plain for rule in rules])
+            is_of_rule = is_regular & runs.transitions_of(partial(is_, plain))
             is_served = np.zeros(graph.states, np.bool_)
             is_served[component_of_source[is_in_loop & is_of_rule]] = True
             is_served[component[~_sources(graph, is_of_rule)]] = True

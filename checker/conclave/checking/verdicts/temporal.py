@@ -38,6 +38,7 @@ from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import is_timed
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -70,6 +71,10 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
 
         verdict = unless_ties_are_endless(runs, verdict)
+    if verdict.outcome is Outcome.HOLDS and prop.function is recovery and (clock := clock_of(runs.exploration.model)):
+        from conclave.checking.quantitative.failover import longest_failover
+
+        verdict = replace(verdict, failover=longest_failover(runs, clock))
     return replace(verdict, seconds=time.perf_counter() - started)
 
 

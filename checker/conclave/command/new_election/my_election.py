@@ -13,6 +13,8 @@ It fails on a slow link: a node that misses the heartbeats leads beside the high
 
 from __future__ import annotations
 
+from typing import Literal
+
 from conclave import Election, Map, Network, Optional, Param, receive, restart_timer, timeout, when
 
 
@@ -26,7 +28,7 @@ class MyElection(Election):
     slow_links = Param(0)  # Delete this line if your algorithm has to survive late messages.
 
     leader = Map(Election.Node, Optional(Election.Node))
-    net = Network(Election.Node, carries=None)
+    net = Network(Election.Node, carries=Literal["heartbeat"])
 
     @timeout(i=Election.Node, after=lambda m, i: m.patience + (m.n - 1 - i) * m.stagger)
     def take_over(self, i: int) -> None:
@@ -42,7 +44,7 @@ class MyElection(Election):
         self.tell_all(i)
 
     @receive(net)
-    def on_heartbeat(self, i: int, sender: int, message: None) -> None:
+    def on_heartbeat(self, i: int, sender: int, message: str) -> None:
         """A node follows a higher one, and waits anew."""
         if sender > i:
             self.leader[i] = sender
@@ -52,7 +54,7 @@ class MyElection(Election):
         """Send a heartbeat to each other node."""
         for j in self.Node:
             if j != i:
-                self.net.send(i, j, None)
+                self.net.send(i, j, "heartbeat")
 
     def forget(self, i: int) -> None:
         """A crash erases what the node has in memory."""

@@ -47,7 +47,7 @@ from conclave.language.formulas.formula import (
     is_ctl,
     is_reachability_only,
 )
-from conclave.language.model import State
+from conclave.language.model import Rule, State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.horizon import HORIZONS
@@ -204,6 +204,11 @@ class RunGraph:
         if text not in self._step_masks:
             self._step_masks[text] = self.labels.matching(text)
         return self._step_masks[text]
+
+    def transitions_of(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
+        """Return the mask of the transitions of ``graph`` whose rules are meant."""
+        by_rule = np.array([is_meant(rule) for rule in self.exploration.system.rules])
+        return np.asarray(by_rule[self.labels.rules()][self.graph.labels])
 
     def values(self, atom: Atom) -> AtomValues:
         """Return the values of an atom that was passed to ``evaluate``."""

@@ -40,7 +40,7 @@ from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
 from conclave.language.timeouts.clock import CLOCK
 from conclave.language.timeouts.expansion import is_timed, timing_variables, with_timing
-from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timeouts.parameters import has_durations, leader_limit
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
 MAX_LEAVES = 100_000
@@ -212,6 +212,8 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules += crash_rules(model)
     if has_durations(type(model)) and is_timed(model):
         _bind_clock(model, rules, initializers)
+    elif leader_limit(model) is not None:
+        raise UsageError("leader_within needs durations: leave out early_timeouts=any, or give leader_within=unlimited")
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))

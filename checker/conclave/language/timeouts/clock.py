@@ -30,6 +30,8 @@ something waits, and whichever it counts down has advanced. So ``tick`` and the 
 ``Timer``."""
 
 SLOW_LINKS_LEFT = "_slow_links_left"
+LEADERLESS_TICKS = "_leaderless_ticks"
+"""With ``leader_within``, the time for which a leader has been owed. It stops one tick beyond the limit."""
 
 NO_DURATION = 0
 """As the code of a duration: it is invalid, or none is kept."""
@@ -148,6 +150,7 @@ class Clock:
     resolution: int
     latency: int
     longest_stall: int
+    leader_within: int | None = None
     timeouts: dict[str, Timeout] = field(default_factory=dict)
     timers: dict[tuple[Plain, ...], RuleTimer] = field(default_factory=dict)
     """By the name of the method, followed by the values of its keys."""

@@ -20,6 +20,7 @@ from conclave.language.diagnostics.source_positions import as_mistake
 from conclave.language.network import FIFO, Network
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
+    LEADERLESS_TICKS,
     NODE_CLOCK_RUNS,
     REAL_TIME_RUNS,
     SLOW_LINKS_LEFT,
@@ -32,7 +33,7 @@ from conclave.language.timeouts.clock import (
     timer_keys,
 )
 from conclave.language.timeouts.durations import Duration, PossibleDurations, possible_durations
-from conclave.language.timeouts.parameters import LATENCY, LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.parameters import LATENCY, LONGEST_STALL, SLOW_LINKS, leader_limit
 from conclave.language.timeouts.resolution import MAX_TICKS, choose_resolution
 
 _SAMPLED_NUMBERS = 12
@@ -66,6 +67,10 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     for rule in declared if clock.links else ():
         if rule.name in _SUSPENSIONS and rule.actor is None and model.parameters.get(_SUSPENSIONS[rule.name]):
             _add_alike(clock, model, Timeout(rule, clock.longest_stall), Duration(0, clock.longest_stall))
+
+    if (limit := leader_limit(model)) is not None:
+        clock.leader_within = limit // clock.resolution
+        clock.variables[LEADERLESS_TICKS] = HiddenVariable(IntType(0, clock.leader_within + 1), Bool)
 
     one_tick = IntType(0, 1, is_timer=True)
     clock.variables[REAL_TIME_RUNS] = HiddenVariable(one_tick, Bool)

@@ -6,12 +6,14 @@ from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.overriding import declaration_position
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.language.params import Parameter
+from conclave.language.network import SHARES_FAULTS
+from conclave.language.params import UNLIMITED, Parameter
 
 LATENCY = "latency"
 SLOW_LINKS = "slow_links"
 LONGEST_STALL = "longest_stall"
 RESOLUTION = "resolution"
+LEADER_WITHIN = "leader_within"
 
 AUTOMATIC = 0
 """As ``longest_stall`` or ``resolution``: Conclave derives it from the durations."""
@@ -21,6 +23,7 @@ TIME_PARAMETERS = {
     SLOW_LINKS: (1, "times a link stalls in a run"),
     LONGEST_STALL: (AUTOMATIC, "longest time that a link stalls or a node is paused; 0: longer than any timeout"),
     RESOLUTION: (AUTOMATIC, "length of a tick; 0: the greatest common factor of all durations"),
+    LEADER_WITHIN: (UNLIMITED, "longest time without a leader that the property 'leader within' allows"),
 }
 """The default and the description of each parameter."""
 
@@ -37,10 +40,11 @@ def declare_time_parameters(cls: Any) -> None:
     """Add the parameters to a class with durations. It may declare them itself, to give them other defaults."""
     for name, (default, doc) in TIME_PARAMETERS.items():
         declared = getattr(cls, name, None)
-        if isinstance(declared, TimeParameter):
+        is_election = hasattr(cls, SHARES_FAULTS)
+        if isinstance(declared, TimeParameter) or (name == LEADER_WITHIN and not is_election):
             continue
 
-        parameter = TimeParameter(default, doc, least=0, most=None, unlimited=name == SLOW_LINKS)
+        parameter = TimeParameter(default, doc, least=0, most=None, unlimited=name in (SLOW_LINKS, LEADER_WITHIN))
         parameter.name = name
         if type(declared) is Parameter and type(declared.default) is int:
             parameter.default = declared.default
@@ -48,6 +52,8 @@ def declare_time_parameters(cls: Any) -> None:
             parameter.least = max(declared.least or 0, 0)
             parameter.most = declared.most
             parameter.position = declared.position
+        elif type(declared) is int:
+            parameter.default = declared
         elif declared is not None:
             problem = f"{name} is a parameter of every model with after= ({doc}), but is something else here"
             remedy = f"write {name} = Param(...) with a whole number, or choose another name"
@@ -55,3 +61,9 @@ def declare_time_parameters(cls: Any) -> None:
 
         setattr(cls, name, parameter)
         cls.declared_parameters[name] = parameter
+
+
+def leader_limit(model: Any) -> int | None:
+    """Return the ``leader_within`` of a bound model with durations, if it has a value."""
+    is_declared = isinstance(model.declared_parameters.get(LEADER_WITHIN), TimeParameter)
+    return model.parameters[LEADER_WITHIN] if is_declared and model.parameters[LEADER_WITHIN] != UNLIMITED else None

@@ -11,22 +11,39 @@ from functools import cached_property, reduce
 from typing import Any
 
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.election import lacks_leader
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument
-from conclave.language.timeouts.clock import NO_DURATION, RESTARTED, SLOW_LINKS_LEFT, Clock, RuleTimer, indices_of
+from conclave.language.timeouts.clock import (
+    LEADERLESS_TICKS,
+    NO_DURATION,
+    RESTARTED,
+    SLOW_LINKS_LEFT,
+    Clock,
+    RuleTimer,
+    indices_of,
+)
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.environment import is_stalled
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.packing import bag_add, bag_remove, unpack
 from conclave.semantics.compiler.queues import size_of
-from conclave.semantics.compiler.symbolic_values import Place, Value
+from conclave.semantics.compiler.symbolic_values import Place, SelfReference, Value
 from conclave.semantics.compiler.timer_conditions import TimerConditions, passes_guards
 from conclave.semantics.compiler.typed_values import constant
-from conclave.semantics.interpreter.clocked_steps import Link, clock_variable, must_be_received
+from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.interpreter.clocked_steps import (
+    Link,
+    clock_variable,
+    is_owed_a_leader,
+    must_be_received,
+    restarts_outage,
+)
+from conclave.semantics.traces.starved_timeouts import timeout_runs
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Instance
 
@@ -192,7 +209,27 @@ class ClockedSteps:
             if links.older:
                 pairs = zip(self._all_old(context, links.older[-1]), self._in_transit(context, network), strict=True)
                 waits[None] += (terms.not_(terms.eq(oldest, present)) for oldest, present in pairs)
+        if self._clock.leader_within is not None:
+            is_in_time = terms.le(self._old(context, LEADERLESS_TICKS, ()), terms.int(self._clock.leader_within))
+            waits[None].append(terms.and_(is_in_time, self.is_owed_a_leader(context)))
         return {node: terms.or_(*conditions) for node, conditions in waits.items()}
+
+    def predicate(self, function: object) -> Expr | None:
+        """Return the expression for a predicate that asks the clock, or None for any other."""
+        state = Context(self._cells, writable=False)
+        if function is timeout_runs:
+            return self._terms.or_(*self.waiting_clocks(state).values())
+        return self.is_owed_a_leader(state) if function is is_owed_a_leader else None
+
+    def is_owed_a_leader(self, context: Context) -> Expr:
+        """Return the condition under which time without a leader counts, in the state before a step."""
+        terms = self._terms
+        before = Context(self._cells, writable=False)
+        before.used = context.used
+        evaluator = self._evaluator(before)
+        is_lacking = evaluator.truth(evaluator.call(lacks_leader, [SelfReference()], {}, None), lower(lacks_leader))
+        stalls = (left for links in self._clock.links.values() for left in self._all_old(context, links.stall))
+        return terms.and_(terms.or_(is_lacking, before.error()), *(terms.eq(left, self._zero) for left in stalls))
 
     def _countdowns(self) -> Iterator[int]:
         names = [timeout.recent for timeout in self._clock.timeouts.values() if timeout.can_tie]
@@ -231,6 +268,16 @@ class ClockedSteps:
         if expired is not None and expired.timeout.can_tie and rule.expiry is not Expiry.EARLY:
             recent = self._cell(expired.timeout.recent, expired.indices)
             context.put(recent, self._terms.int(self._clock.latency + 1), self._is_random(context, expired))
+        if self._clock.leader_within is not None:
+            self._count_outage(context, rule, self._clock.leader_within)
+
+    def _count_outage(self, context: Context, rule: Rule, limit: int) -> None:
+        terms = self._terms
+        ticks = self._old(context, LEADERLESS_TICKS, ())
+        if rule.timing is Timing.TICK:
+            ticks = terms.ite(terms.le(ticks, terms.int(limit)), terms.add(ticks, terms.int(1)), ticks)
+        goes_on = terms.false if restarts_outage(rule) else self.is_owed_a_leader(context)
+        context.put(self._cell(LEADERLESS_TICKS, ()), terms.ite(goes_on, ticks, self._zero))
 
     def _pass_time(self, context: Context) -> None:
         terms = self._terms

@@ -592,9 +592,8 @@ class Compiler:
         if function is at_horizon:
             beyond, _ = self._cut_off_steps()
             return Predicate(name, self.terms.or_(*(step.condition for step in beyond)), (), self.terms.false)
-        if function is timeout_runs and self._clocked is not None:
-            waits = self._clocked.waiting_clocks(Context(self.cells, writable=False))
-            return Predicate(name, self.terms.or_(*waits.values()), (), self.terms.false)
+        if self._clocked is not None and (value := self._clocked.predicate(function)) is not None:
+            return Predicate(name, value, (), self.terms.false)
         if function is timeout_runs and self._timed is not None:
             return Predicate(name, self._timed.is_running(must_expire), (), self.terms.false)
         try:

@@ -18,14 +18,16 @@ from typing import Any
 
 from conclave.base.errors import Disabled, ModelFault, ModelMistake
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.classes.model_state import sent_messages
+from conclave.language.classes.model_state import plain_value, sent_messages
 from conclave.language.data.types import Plain
+from conclave.language.election import lacks_leader
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import (
+    LEADERLESS_TICKS,
     NO_DURATION,
     NODE_CLOCK_RUNS,
     REAL_TIME_RUNS,
@@ -33,6 +35,7 @@ from conclave.language.timeouts.clock import (
     SLOW_LINKS_LEFT,
     Clock,
     RuleTimer,
+    clock_of,
     indices_of,
 )
 from conclave.language.timeouts.durations import Duration, entry, parse_duration, with_entry
@@ -46,6 +49,19 @@ Link = tuple[int, ...]
 def must_be_received(clock: Clock, rule: Rule) -> bool:
     """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait at all."""
     return rule.network in clock.links and rule.kind is RuleKind.RECEIVE and rule.is_fair and rule.timing is Timing.LATE
+
+
+def restarts_outage(rule: Rule) -> bool:
+    """Return whether the time without a leader counts anew after a step."""
+    return rule.kind is RuleKind.FAULT or rule.is_clocked_tie
+
+
+def is_owed_a_leader(model: Any) -> bool:
+    """The predicate under which time without a leader counts. The compiler has its own definition."""
+    clock = clock_of(model)
+    assert clock is not None
+    is_stalled = any(any(row) for links in clock.links.values() for row in plain_value(model, links.stall))
+    return not is_stalled and bool(lacks_leader(model))
 
 
 class ClockedSteps:
@@ -104,6 +120,9 @@ class ClockedSteps:
             self._update_timer(before, after, timer, has_expired=timer is expired)
         if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
             after.write(expired.timeout.recent, expired.indices, self.clock.latency + 1)
+        if self.clock.leader_within is not None:
+            ticks = min(before.values[LEADERLESS_TICKS] + (rule.timing is Timing.TICK), self.clock.leader_within + 1)
+            after.values[LEADERLESS_TICKS] = ticks if not restarts_outage(rule) and before.is_owed_a_leader else 0
 
         self.model.load(tuple(after.values.values()))
         sent_messages(self.model)[:] = sent
@@ -337,4 +356,14 @@ class Moment:
         aging = ((network, links.older[-1]) for network, links in self._clock.links.items() if links.older)
         if any(self.countdowns()) or any(self.values[oldest] != self.in_transit(name) for name, oldest in aging):
             clocks.add(None)
+        limit = self._clock.leader_within
+        if limit is not None and self.values[LEADERLESS_TICKS] <= limit and self.is_owed_a_leader:
+            clocks.add(None)
         return clocks
+
+    @cached_property
+    def is_owed_a_leader(self) -> bool:
+        try:
+            return bool(self._steps.evaluate(is_owed_a_leader, self.state))
+        except ModelFault:  # an error in ``is_leader`` must not stop the count
+            return True

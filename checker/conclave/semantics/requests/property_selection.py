@@ -62,7 +62,7 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     ``claims``.
     """
     states = state_properties(model)
-    temporal = temporal_properties(model)
+    temporal = temporal_properties(model, names)
     states += step_and_reachability_properties(model)
     if names:
         states += disambiguate(model, lemmas_of(model))

@@ -13,6 +13,9 @@ from conclave.language.properties import SUPERSEDED, Property, TemporalProperty,
 MAY_BE_ALMOST_SURE = ("termination", "recovery")
 """The properties that a model may claim with probability 1."""
 
+STABILITY = "stability"
+"""The property that is claimed only by name."""
+
 
 def election_properties(cls: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:
     """Return the standard state and temporal properties; none if the model is not an election."""
@@ -82,7 +85,7 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
 
     listed = [normalize_property_name(name) for name in names]
     for name in listed:
-        if name not in standard:
+        if name not in standard and name != STABILITY:
             raise ModelMistake(
                 f"there is no claim {name or repr(name)}{did_you_mean(name, standard)}",
                 f"claimed of elections is: {', '.join(standard)}; properties of the model itself are asked anyway",
@@ -100,6 +103,11 @@ def listed_claims(cls: type[Model]) -> list[str]:
     if not issubclass(cls, Election) or not isinstance(cls.claims, tuple | list):
         return []
     return [normalize_property_name(name) for name in cls.claims]
+
+
+def claims_stability(cls: type[Election]) -> bool:
+    claims = cls.claims.besides if isinstance(cls.claims, AlmostSure) else cls.claims
+    return isinstance(claims, tuple | list) and STABILITY in claims
 
 
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:

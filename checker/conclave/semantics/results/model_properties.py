@@ -4,23 +4,37 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypeVar
 
+from conclave.language.classes.marks import RULE_MARK, mark_of
+from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import (
     NO_MODEL_ERROR,
     Property,
     TemporalProperty,
     invariants_of,
+    properties_in,
+    temporal_in,
     temporal_of,
     witnesses_of,
 )
-from conclave.semantics.results.election_properties import election_properties
+from conclave.language.timeouts.clock import clock_of
+from conclave.semantics.results.election_properties import STABILITY, claims_stability, election_properties
 from conclave.semantics.traces.step_properties import step_properties_of
 
 P = TypeVar("P", Property, TemporalProperty)
 
 
 def state_properties(model: Model) -> list[Property]:
-    return [*election_properties(type(model))[0], *disambiguate(model, invariants_of(model))]
+    return [*election_properties(type(model))[0], *_time_limits(model), *disambiguate(model, invariants_of(model))]
+
+
+def _time_limits(model: Model) -> list[Property]:
+    clock = clock_of(model)
+    if clock is None or clock.leader_within is None:
+        return []
+    from conclave.specs import operation
+
+    return properties_in(operation)
 
 
 def step_and_reachability_properties(model: Model) -> list[Property]:
@@ -28,8 +42,16 @@ def step_and_reachability_properties(model: Model) -> list[Property]:
     return disambiguate(model, [*step_properties_of(model), *witnesses_of(model)])
 
 
-def temporal_properties(model: Model) -> list[TemporalProperty]:
-    return [*election_properties(type(model))[1], *disambiguate(model, temporal_of(model))]
+def temporal_properties(model: Model, asked: Sequence[str] = ()) -> list[TemporalProperty]:
+    """Stability is among them if it is claimed or ``asked`` for, unless the model has a property of that name."""
+    standard = election_properties(type(model))[1]
+    is_wanted = isinstance(model, Election) and (STABILITY in asked or claims_stability(type(model)))
+    mark = mark_of(type(model), STABILITY) if is_wanted else None
+    if is_wanted and (mark is None or mark.kind == RULE_MARK):
+        from conclave.specs import operation
+
+        standard += temporal_in(operation)
+    return [*standard, *disambiguate(model, temporal_of(model))]
 
 
 def disambiguate(model: Model, properties: Sequence[P]) -> list[P]:

@@ -59,3 +59,30 @@ class Outage:
 
     def as_dict(self) -> dict[str, Any]:
         return {"seconds": self.seconds, "ended": not self.is_open, "swept": self.is_swept}
+
+
+@dataclass(frozen=True)
+class Failover:
+    """The longest time without a leader in all runs of a model with durations, in their unit.
+
+    time: None if it is unbounded.
+    is_exact: False if runs beyond the horizon may take longer.
+    trace: a run that attains it.
+    """
+
+    time: int | None
+    is_exact: bool = True
+    trace: Trace | None = field(default=None, repr=False, compare=False)
+
+    def __str__(self) -> str:
+        if self.time is None:
+            return "unbounded"
+        return str(self.time) if self.is_exact else f"at least {self.time}"
+
+    @property
+    def note(self) -> str:
+        text = "the time without a leader counts from the start, or from the last leader, fault or tie"
+        return text if self.trace is None or self.time is None else f"{text}; --all shows the run"
+
+    def as_dict(self) -> dict[str, Any]:
+        return {"time": self.time, "exact": self.is_exact}

@@ -39,7 +39,7 @@ from conclave.semantics.traces.trace import Trace
 if TYPE_CHECKING:
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.failed_proof import FailedProof
-    from conclave.semantics.results.outage import Outage
+    from conclave.semantics.results.outage import Failover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
 
 
@@ -139,6 +139,8 @@ class Verdict:
     """What a proof takes for granted; see ``Run.with_assumptions``."""
     unknown_since: str = ""
     """See ``Stop.since``."""
+    failover: Failover | None = None
+    """If the explorer finds that a model with durations recovers, how long that takes at worst."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -220,6 +222,7 @@ class Verdict:
             false_parts=(),
             overflow=None,
             assumptions=(),
+            failover=None,
         )
         if keeps_trace:
             return unknown
@@ -477,6 +480,11 @@ class Run:
         return self.is_cut_short or any(verdict.lacked_resources for verdict in self.verdicts)
 
     @property
+    def failover(self) -> Failover | None:
+        """The longest time without a leader, if a model with durations recovers."""
+        return next((verdict.failover for verdict in self.verdicts if verdict.failover and verdict.is_proof), None)
+
+    @property
     def holds(self) -> bool:
         """Whether every property that was asked for was checked, and holds."""
         return not self.unchecked and all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
@@ -495,6 +503,8 @@ class Run:
         remarks = list(self.notes)
         if self.outage is not None:
             remarks.append(self.outage.note)
+        if self.failover is not None:
+            remarks.append(self.failover.note)
         if self.unreached:
             remarks.append(coverage_note(self.unreached))
         if self.sizes:

@@ -10,9 +10,11 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.questions import FALLBACK_BUDGET
+from conclave.checking.verdicts.unknown import all_unknown
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import (
     ANY_TIMING,
     EARLY_TIMEOUTS,
@@ -21,8 +23,10 @@ from conclave.language.timeouts.budget import (
     budget_of,
     with_early_timeouts,
 )
+from conclave.language.timeouts.parameters import LEADER_WITHIN, leader_limit
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.election_properties import normalize_property_name
+from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 _NEEDS_TIMING = f"a proof for every n is about any timing, under which this is violated; use --engine {EXPLORER}"
@@ -34,11 +38,19 @@ def without_timing(model: Model) -> Model:
     if is_mentioned(cls, EARLY_TIMEOUTS) or is_mentioned(cls, EARLY_TIMEOUTS_LEFT):
         problem = f"a proof for every n is about any timing, but a method of {cls.__name__} reads {EARLY_TIMEOUTS}"
         raise ModelMistake(problem, "leave that parameter to @timeout", class_position(cls))
+    if leader_limit(model) is not None:
+        model = cls(**{**model.parameters, LEADER_WITHIN: UNLIMITED})
     return with_early_timeouts(model, ANY_TIMING)
 
 
 def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) -> Run:
-    result = prove(replace(request, model=without_timing(request.model)))
+    names = request.properties
+    if names and leader_limit(request.model) is not None:
+        names = tuple(name for name in names if normalize_property_name(name) != normalize_property_name(LEADER_WITHIN))
+        if not names:
+            return all_unknown(request, EVERY_N, Stop(Cause.UNSUPPORTED, _NEEDS_TIMING))
+
+    result = prove(replace(request, model=without_timing(request.model), properties=names))
     refuted = [verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.VIOLATED]
 
     model = request.model

@@ -80,6 +80,17 @@ def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairn
     return _CostAnalysis(graph, goals, weights, fairness).bounds()
 
 
+def maximum_cost(graph: Graph, goal: BoolArray, edge_weights: ArrayLike) -> Extremum:
+    """Return the ``most`` of ``cost_bounds`` alone, without regard to fairness."""
+    weights = _validate_weights(graph, edge_weights)
+    analysis = _CostAnalysis(graph, goal, weights, FairnessGroups.none(graph.label_count))
+    max_to_goal, _, max_any, _, _ = analysis.scc_costs()
+    most = analysis.maximum(max_any, ends=False, anywhere=True)
+    if most.value == max_to_goal.max(initial=-1):  # a run that goes on to the goal says more
+        return analysis.maximum(max_to_goal, ends=False)
+    return most
+
+
 def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:
     """Find a cheapest run to a goal state, breaking ties by length. Raise ``UsageError`` for invalid weights."""
     weights = _validate_weights(graph, edge_weights)
@@ -138,10 +149,14 @@ class _CostAnalysis:
         self.heavy = np.empty(self.sccs.bounds.size - 1, np.bool_)
         """Whether each SCC contains an edge of positive weight."""
 
-    def bounds(self) -> CostBounds:
+    def scc_costs(self) -> Int64Array:
+        """Return five extreme costs of each SCC, and fill in ``heavy``."""
         costs = np.empty((5, self.heavy.size), np.int64)
-        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = costs
         call(compute_scc_costs, *self.arrays, self.goal, *self.sccs, self.heavy.size, *costs, self.heavy)
+        return costs
+
+    def bounds(self) -> CostBounds:
+        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = self.scc_costs()
 
         # The kernel treats moves inside an SCC as free, so its minima may be too low if one is heavy.
         if self.heavy.any():

@@ -1,0 +1,97 @@
+"""The longest time without a leader in a model with durations: a longest path in the state graph.
+
+The path runs through states that are owed a leader, takes no fault and no tie, and each tick on it counts. The property
+``leader within`` counts the same in a variable, so it holds exactly for this figure and above.
+"""
+
+from dataclasses import replace
+
+import numpy as np
+
+from conclave.engines.liveness.costs.bounds import Extremum, maximum_cost
+from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.graph.lasso import Path, path_along
+from conclave.engines.liveness.graph.shortest_paths import paths_from
+from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.language.formulas.formula import Atom
+from conclave.language.model import Rule
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import Clock
+from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader, must_be_received, restarts_outage
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.outage import Failover
+from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.trace import Trace
+
+_LEADERLESS = Atom("a leader is owed", is_owed_a_leader)
+
+
+def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
+    """Raise ``NeedsFullGraph`` if a graph of representatives cannot give the figure, or its run."""
+    runs.evaluate([_LEADERLESS])
+    is_leaderless = runs.values(_LEADERLESS).holds
+    is_exact = runs.sink is None
+    # On representatives, this also shows that the predicate is symmetric.
+    if not runs.holds_somewhere(_LEADERLESS, Valuation({_LEADERLESS.name: is_leaderless}, {})):
+        return Failover(0, is_exact)
+
+    # Ticks are left out while no timer runs, but time passes all the same until a plain rule is taken.
+    is_idle = is_leaderless & runs.graph.restricted(runs.transitions_of(lambda rule: _keeps_time(clock, rule))).terminal
+    if is_idle.any():
+        trace = runs.exploration.trace(int(np.argmax(is_idle)))
+        return Failover(None, True, replace(trace, remark="No timer runs, so any time may pass before the next step."))
+
+    longest = _longest_path(runs, is_leaderless)
+    trace = _replayed(runs, longest)
+    counted = _final_ticks(trace)
+    if counted == longest.value:
+        return Failover(counted * clock.resolution, is_exact, trace)
+    if longest.lasso is not None and counted:
+        return Failover(None, True, trace)
+    if runs.exploration.is_reduced:  # between two representatives, the replay may have chosen a fault
+        raise NeedsFullGraph
+    raise ReplayError(f"a run that is to be without a leader for {longest.value} ticks is so for {counted}")
+
+
+def _keeps_time(clock: Clock, rule: Rule) -> bool:
+    """Return whether a step is a tick, or one for which ticks may wait."""
+    if rule in HORIZONS:
+        return rule is HORIZONS[0]
+    is_clocked = rule.timing is not Timing.LATE or rule.expiry is not None or must_be_received(clock, rule)
+    return is_clocked and rule.kind is not RuleKind.FAULT
+
+
+def _longest_path(runs: RunGraph, is_leaderless: BoolArray) -> Extremum:
+    goes_on = runs.transitions_of(lambda rule: not restarts_outage(rule) and rule not in HORIZONS)
+    is_tick = runs.transitions_of(lambda rule: rule.timing is Timing.TICK)
+    graph = replace(runs.graph.restricted(goes_on), initial=np.flatnonzero(is_leaderless))
+    return maximum_cost(graph, ~is_leaderless, is_tick[goes_on])
+
+
+def _replayed(runs: RunGraph, longest: Extremum) -> Trace:
+    """Return the path or the lasso, after a shortest run to its first state."""
+    lasso = longest.lasso
+    if lasso is not None and runs.exploration.is_reduced:
+        raise NeedsFullGraph
+    outage = longest.path if lasso is None else Path(lasso.initial, (*lasso.prefix, *lasso.loop))
+    assert outage is not None
+
+    graph = runs.graph
+    before = path_along(graph, paths_from(graph, graph.initial).path(outage.initial))
+    initial, steps = runs.decode_path(before.initial, (*before.steps, *outage.steps))
+    return replay(runs.exploration.model, initial, steps, None if lasso is None else len(steps) - len(lasso.loop))
+
+
+def _final_ticks(trace: Trace) -> int:
+    """Count, by the model's own Python, the ticks without a leader with which a run ends."""
+    clocked = Interpreter(trace.model).clocked
+    assert clocked is not None
+    ticks = 0
+    for step in reversed(trace.steps):
+        if restarts_outage(step.rule) or not clocked.moment(step.before).is_owed_a_leader:
+            break
+        ticks += step.rule.timing is Timing.TICK
+    return ticks

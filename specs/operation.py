@@ -1,0 +1,52 @@
+"""What operators ask of an election: that a healthy leader is left alone, and that a failover is fast.
+
+Unlike the properties in ``election.py``, these are checked only on request: ``stability`` if it is claimed or named,
+and ``leader within`` if the parameter ``leader_within`` has a value.
+"""
+
+from functools import reduce
+from operator import and_
+from typing import Any
+
+from conclave.language.election import Election
+from conclave.language.formulas.formula import FALSE, Formula, atom, eventually_always, step, weak_until
+from conclave.language.properties import LeftOut, in_every_state, left_out, temporal, told_by
+from conclave.language.rules import RuleKind
+from conclave.specs.election import after_last_fault, goals_of_recovery, leads, who_follows_whom
+
+
+@temporal(
+    otherwise="a leader that all follow is deposed",
+    told_by=lambda m: who_follows_whom(m),
+    witness=lambda m: atom(goals_of_recovery(m)[1]),
+    lacking="no leader is ever followed by all",
+)
+def stability(m: Election) -> Formula | LeftOut:
+    """A leader that all follow is not deposed: never before the first fault, and not once faults have stopped and their
+    effects have passed.
+
+    A fault may take effect much later, through an old message or a timer. So after faults, a run may depose finitely
+    many leaders.
+    """
+    if type(m).leader_of is Election.leader_of:
+        return left_out("the model has no leader_of(i), which says whom a node follows")
+
+    is_followed, _ = goals_of_recovery(m)
+    faults = [rule.name for rule in m.rules if rule.kind is RuleKind.FAULT]
+    fault = step(*faults) if faults else FALSE
+    parts = []
+    for i in m.Node:
+        followed = atom(is_followed, arguments=(i,))
+        leading = atom(leads, arguments=(i,))
+        in_the_end = after_last_fault(m, eventually_always(leading) | eventually_always(~followed))
+        if isinstance(in_the_end, LeftOut):
+            return in_the_end
+        parts += [weak_until(~followed | weak_until(leading, fault), fault), in_the_end]
+    return reduce(and_, parts)
+
+
+@in_every_state
+@told_by(lambda m: who_follows_whom(m))
+def leader_within(m: Any) -> bool:
+    """Some live node leads at most leader_within after the start, and after the last leader, fault or tie."""
+    return bool(m._leaderless_ticks * m.__tick__ <= m.leader_within)
