@@ -13,9 +13,15 @@ It fails on a slow link: a node that misses the heartbeats leads beside the high
 
 from __future__ import annotations
 
-from typing import Literal
+from enum import Enum
 
 from conclave import Election, Map, Network, Optional, Param, receive, restart_timer, timeout, when
+
+
+class Kind(Enum):
+    """The kinds of messages."""
+
+    HEARTBEAT = 0
 
 
 class MyElection(Election):
@@ -28,7 +34,7 @@ class MyElection(Election):
     slow_links = Param(0)  # Delete this line if your algorithm has to survive late messages.
 
     leader = Map(Election.Node, Optional(Election.Node))
-    net = Network(Election.Node, carries=Literal["heartbeat"])
+    net = Network(Election.Node, carries=Kind)
 
     @timeout(i=Election.Node, after=lambda m, i: m.patience + (m.n - 1 - i) * m.stagger)
     def take_over(self, i: int) -> None:
@@ -44,7 +50,7 @@ class MyElection(Election):
         self.tell_all(i)
 
     @receive(net)
-    def on_heartbeat(self, i: int, sender: int, message: str) -> None:
+    def on_heartbeat(self, i: int, sender: int, message: Kind) -> None:
         """A node follows a higher one, and waits anew."""
         if sender > i:
             self.leader[i] = sender
@@ -54,7 +60,7 @@ class MyElection(Election):
         """Send a heartbeat to each other node."""
         for j in self.Node:
             if j != i:
-                self.net.send(i, j, "heartbeat")
+                self.net.send(i, j, Kind.HEARTBEAT)
 
     def forget(self, i: int) -> None:
         """A crash erases what the node has in memory."""
