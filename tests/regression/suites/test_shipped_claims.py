@@ -15,6 +15,7 @@ MANUAL = Path(__file__).parents[3] / "docs" / "proofs.md"
 README = MANUAL.parents[1] / "README.md"
 CLASSICS = ("bully", "lamport", "ring", "chang-roberts", "randomized")
 TOLERANT = ("ring-tolerant", "chang-roberts-tolerant", "randomized-tolerant")
+TIMED = ("bully-timed", "lamport-timed", "raft-timed")
 SHIPPED = [one for file in suite_files() for one in read_suite(file).configurations]
 FAULTS = {
     "none": {},
@@ -58,8 +59,8 @@ def classic_cells():
     """Yield the model, the property and the text of each cell."""
     section = README.read_text().partition("## The classic algorithms")[2].partition("\n## ")[0]
     head, _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("|")]
-    for _, model, *cells in rows:
-        for name, cell in zip(head[2:], cells, strict=True):
+    for _, model, _, *cells in rows:
+        for name, cell in zip(head[3:], cells, strict=True):
             yield model.strip("`"), name, cell
 
 
@@ -81,7 +82,7 @@ def recorded_nodes(model: str, crashes: int, name: str, outcome: Outcome, engine
 
 def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
     cells = list(classic_cells())
-    assert {model for model, _, _ in cells} == {*CLASSICS, *TOLERANT}
+    assert {model for model, _, _ in cells} == {*CLASSICS, *TOLERANT, *TIMED}
     for model, name, cell in cells:
         if re.fullmatch(r"✗( \w+){3,}", cell):
             assert recorded_nodes(model, 1, name, Outcome.VIOLATED), (model, name)
@@ -106,7 +107,7 @@ def test_the_models_that_the_table_links_to_are_as_short_as_it_says() -> None:
     text = README.read_text()
     limit = int(re.search(r"a model of at most (\d+) lines", text)[1])
     files = re.findall(r"^\| \[.+?\]\((models/.+?)\)", text, re.M)
-    assert len(files) == len(CLASSICS) + len(TOLERANT)
+    assert len(files) == len(CLASSICS) + len(TOLERANT) + len(TIMED)
     assert max(len((README.parent / file).read_text().splitlines()) for file in files) <= limit
 
 

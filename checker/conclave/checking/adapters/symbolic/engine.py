@@ -194,6 +194,8 @@ class SymbolicEngine(Engine):
 
 
 def _require_one_property(request: Request, states: Sequence[Property]) -> None:
+    if not states:
+        raise UsageError("this engine has no --certificate for that property; try --engine bdd")
     if len(states) != 1 or request.selection.temporal:
         names = ", ".join(prop.name for prop in states)
         raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")

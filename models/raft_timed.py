@@ -1,0 +1,142 @@
+"""Raft's election as it is deployed: with heartbeats and random timeouts. Durations are in milliseconds.
+
+Source: D. Ongaro, "Consensus: Bridging Theory and Practice", 2014. All logs are equally long here.
+
+* There is at most one leader in a term, under any timing.
+* One node eventually leads permanently. Needs a majority, and ``shortest > period + latency``.
+* With ``pre_vote``, a node that cannot hear the leader does not depose it: it first asks whether a majority would vote.
+* That needs ``check_quorum``: a leader that no majority answers steps down, or its followers would refuse forever.
+"""
+
+from enum import Enum
+
+from conclave import (
+    Counter,
+    Election,
+    Map,
+    Network,
+    Optional,
+    Param,
+    Record,
+    Set,
+    receive,
+    restart_timer,
+    timeout,
+    when,
+)
+
+Role = Enum("Role", "FOLLOWER PRE_CANDIDATE CANDIDATE LEADER")
+Kind = Enum("Kind", "PRE_REQUEST PRE_VOTE REQUEST VOTE HEARTBEAT ACK NEWER_TERM")
+
+
+class RaftTimed(Election):
+    """Raft's election with heartbeats and durations; PreVote and CheckQuorum are parameters."""
+
+    period = Param(100, "time between heartbeats", least=1)
+    shortest = Param(200, "shortest election timeout", least=1)
+    longest = Param(400, "longest election timeout", least=1)
+    pre_vote = Param(False, "a node begins a new term only if a majority would vote for it")
+    check_quorum = Param(False, "a leader steps down if no majority answers its heartbeats")
+
+    Term = Counter(spread=2)
+    Message = Record(kind=Kind, term=Term)
+
+    term = Map(Election.Node, Term)
+    has_voted = Map(Election.Node, bool)
+    role = Map(Election.Node, Role)
+    supporters = Map(Election.Node, Set(Election.Node))  # the others that have answered in its present role
+    leader = Map(Election.Node, Optional(Election.Node))
+    net = Network(Election.Node, carries=Message)
+
+    @timeout(i=Election.Node, after=(shortest, longest), random=True)
+    def stand(self, i: int) -> None:
+        """A node has heard no heartbeat, or its election has not ended."""
+        when(self.role[i] != Role.LEADER)
+        self.become(i, Role.PRE_CANDIDATE)
+        if self.pre_vote:
+            self.broadcast(i, Kind.PRE_REQUEST)
+        self.advance(i)
+
+    @timeout(i=Election.Node, after=period)
+    def beat(self, i: int) -> None:
+        """The leader shows that it is alive."""
+        when(self.role[i] == Role.LEADER)
+        self.broadcast(i, Kind.HEARTBEAT)
+
+    @timeout(i=Election.Node, after=lambda m, i: m.shortest if m.check_quorum else 0)  # unused, it lengthens no stall
+    def count_answers(self, i: int) -> None:
+        """The leader stays only if a majority has answered since the last count."""
+        when(self.check_quorum and self.role[i] == Role.LEADER)
+        self.become(i, Role.LEADER if self.has_quorum(i) else Role.FOLLOWER)
+
+    @receive(net)
+    def on_message(self, i: int, sender: int, message: Record) -> None:
+        """A node adopts a newer term, and tells the sender of an older one."""
+        if message.term > self.term[i]:
+            self.term[i] = message.term
+            self.has_voted[i] = False
+            self.become(i, Role.FOLLOWER)
+        if message.term == self.term[i]:
+            self.on_current(i, sender, message.kind)
+        elif message.kind in (Kind.PRE_REQUEST, Kind.REQUEST, Kind.HEARTBEAT):
+            self.tell(i, sender, Kind.NEWER_TERM)
+
+    def on_current(self, i: int, sender: int, kind: Kind) -> None:
+        awaited = ((Role.PRE_CANDIDATE, Kind.PRE_VOTE), (Role.CANDIDATE, Kind.VOTE), (Role.LEADER, Kind.ACK))
+        if (self.role[i], kind) in awaited:
+            self.supporters[i].add(sender)
+            self.advance(i)
+        elif kind == Kind.PRE_REQUEST and self.leader[i] is None:
+            self.tell(i, sender, Kind.PRE_VOTE)
+        elif kind == Kind.REQUEST and not self.has_voted[i]:
+            self.has_voted[i] = True
+            restart_timer(self.stand, i)
+            self.tell(i, sender, Kind.VOTE)
+        elif kind == Kind.HEARTBEAT:
+            self.become(i, Role.FOLLOWER)
+            self.leader[i] = sender
+            restart_timer(self.stand, i)
+            if self.check_quorum:
+                self.tell(i, sender, Kind.ACK)
+
+    def advance(self, i: int) -> None:
+        if self.role[i] == Role.PRE_CANDIDATE and (self.has_quorum(i) or not self.pre_vote):
+            self.term[i] += 1
+            self.has_voted[i] = True
+            self.become(i, Role.CANDIDATE)
+            restart_timer(self.stand, i)
+            self.broadcast(i, Kind.REQUEST)
+        if self.role[i] == Role.CANDIDATE and self.has_quorum(i):
+            self.become(i, Role.LEADER)
+            self.broadcast(i, Kind.HEARTBEAT)
+
+    def has_quorum(self, i: int) -> bool:
+        return 2 * (len(self.supporters[i]) + 1) > self.n
+
+    def become(self, i: int, role: Role) -> None:
+        self.role[i] = role
+        self.supporters[i].clear()
+        self.leader[i] = i if role == Role.LEADER else None
+
+    def broadcast(self, i: int, kind: Kind) -> None:
+        for j in self.Node:
+            if j != i:
+                self.tell(i, j, kind)
+
+    def tell(self, i: int, j: int, kind: Kind) -> None:
+        self.net.send(i, j, self.Message(kind=kind, term=self.term[i]))
+
+    def forget(self, i: int) -> None:
+        self.become(i, Role.FOLLOWER)
+
+    def is_leader(self, i: int) -> bool:
+        return self.role[i] == Role.LEADER
+
+    def leader_of(self, i: int) -> int | None:
+        return self.leader[i]
+
+    def term_of(self, i: int) -> int:
+        return self.term[i]
+
+    def can_elect(self) -> bool:
+        return self.majority_is_up()
