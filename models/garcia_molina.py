@@ -82,6 +82,11 @@ class Kind(Enum):
 class GarciaMolina(Election):
     """The highest live node halts all others before it leads them."""
 
+    __assumes__ = {
+        "synchronous: a call times out only if no reply can arrive": "is_calling",
+        "the coordinator polls the state of a node in one step": "check",
+    }
+
     beginning = Param(Beginning.NOBODY, "what the nodes know initially")
     asks_in_vain = Param(False, "whether elections are held that end with the answer to the first question, too")
 

@@ -72,6 +72,11 @@ class Kind(Enum):
 class Invitation(Election):
     """Every node begins as a group of its own; coordinators invite other groups into theirs."""
 
+    __assumes__ = {
+        "synchronous: a timeout waits for the messages in transit": "speaks_of waits_in_vain",
+        "a query is answered in one step, after earlier calls": "merge time_out is_in_group is_leader",
+    }
+
     patient = Param(True, "whether a coordinator waits long enough for higher ones to go first")
     declines_own = Param(False, "whether nodes decline invitations to their own group, which the source does not say")
 

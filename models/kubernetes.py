@@ -28,6 +28,8 @@ from conclave.errors import UsageError
 class Kubernetes(Election):
     """The node that renews a record in time leads; a node that sees no renewal for long takes it over."""
 
+    __assumes__ = {"a write to the API server is one step, and outdates what all nodes have seen": "update"}
+
     lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)
     renew_deadline = Param(2, "ticks that a leader tries to renew before it gives up", least=1)
     retry_period = Param(1, "ticks between two renewals", least=1)

@@ -24,6 +24,8 @@ from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, ov
 class Patroni(Election):
     """The member that holds the lock in etcd is the primary."""
 
+    __assumes__ = {"the lock expires only if its holder is down, hangs or is cut off": "renews"}
+
     hangs = Param(0, "times in a run that an agent hangs while its database goes on", least=0, unlimited=True)
     outages = Param(0, "times in a run that a member does not reach etcd for a while", least=0, unlimited=True)
     hand_overs = Param(0, "times in a run that an operator asks the primary to hand over", least=0, unlimited=True)

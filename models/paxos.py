@@ -80,6 +80,11 @@ class Kind(Enum):
 class Paxos(Election):
     """A proposer adopts the value that may have been chosen in an earlier ballot."""
 
+    __assumes__ = {
+        "synchronous: a proposer retries only when no message of its ballot is in transit": "is_silent",
+        "a full link drops a new message": "tell",
+    }
+
     claims = ()
 
     proposers = Param(2, "nodes that propose: node 0 the value 0, and so on", least=1)

@@ -39,6 +39,11 @@ class Replication(Enum):
 class Promotion(Election):
     """A controller promotes a replica to primary when the old primary is down."""
 
+    __assumes__ = {
+        "a replica copies and confirms the data of its primary in one step": "replicate acknowledge rejoin",
+        "the controller reads and changes all nodes that it reaches in one step": "promote",
+    }
+
     replication = Param(Replication.QUORUM, "when a write is acknowledged")
     fencing = Param(True, "whether the controller stops the old primary before it promotes another node")
     writes = Param(2, "writes in a run", least=1)

@@ -94,6 +94,12 @@ class Kind(Enum):
 class Raft(Election):
     """A node with the votes of a majority leads for one term."""
 
+    __assumes__ = {
+        "synchronous: a timeout waits until no message is in transit, and no leader is heard": "timeout",
+        "nodes know at once whom they hear, and who needs a heartbeat": "heartbeat reaches_quorum is_in_lease",
+        "a full or cut link drops a new message": "tell",
+    }
+
     prevote = Param(False, "whether nodes ask if they would be elected before they begin a new term")
     check_quorum = Param(False, "whether a leader steps down that does not hear from a majority")
     lease = Param(False, "whether a node that hears from a leader ignores vote requests")

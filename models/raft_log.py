@@ -64,6 +64,12 @@ class Role(Enum):
 class RaftLog(Election):
     """The node with the votes of a majority leads for one term, and replicates its log."""
 
+    __assumes__ = {
+        "a timeout that is not early waits until no leader is heard, and no election is under way": "timeout",
+        "no messages: a request and its answer are one step": "request_vote write replicate heartbeat read",
+        "a leader knows at once which logs have an entry": "followers_with begins_as_committed drop_first",
+    }
+
     entries = Param(2, "entries that a log holds", least=1)
     terms = Param(2, "terms that may be in use beside the oldest", least=1)
     early_timeouts = Param(

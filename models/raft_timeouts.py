@@ -19,6 +19,8 @@ from conclave import Bool, Map, Model, Optional, Param, Range, Timer, Uniform, r
 class RaftTimeouts(Model):
     """Nodes choose random timeouts, become candidates and vote; after a split vote they choose again."""
 
+    __assumes__ = {"no messages: a request reaches every server within the latency": "grant grant_at_last"}
+
     counted = {"rounds": "draw(i=0)", "ticks": "tick"}
 
     n = Param(3, "servers", least=2)

@@ -65,6 +65,12 @@ class Kind(Enum):
 class Sentinel(Election):
     """The sentinel that a majority votes for promotes a replica."""
 
+    __assumes__ = {
+        "synchronous: a sentinel waits for the votes and the news of others": "try_failover ask_again give_up demote",
+        "a sentinel learns the view of another in one step": "stand hello hear_epoch",
+        "a full link drops a new message": "tell",
+    }
+
     claims = ("uniqueness",)
 
     servers = Param(2, "Redis servers; the first is the primary at first", least=2)

@@ -69,6 +69,12 @@ class State(Enum):
 class Zookeeper(Election):
     """Servers adopt the best vote that they hear of, and follow the server that a majority votes for."""
 
+    __assumes__ = {
+        "synchronous: a timeout waits until no notification is in transit": "is_quiet is_calm reconsider",
+        "a leader and its followers see and synchronize each other in one step": "has_lost serve",
+        "a full link keeps the newest notification, and a restarted server gets the last one again": "send wake",
+    }
+
     led = Param(False, "whether the highest server leads at first, and all follow it")
     zxids: tuple[int, ...] = Param((), "how long the log of each server is at first; left out: all alike")
     final_wait = Param(True, "whether the final wait is longer than any notification takes")

@@ -27,6 +27,10 @@ class Kind(Enum):
 class PlainBully(Election):
     """The highest live node bullies all others into following it. This is ``bully`` without its options."""
 
+    __assumes__ = {
+        "synchronous: a timeout waits until the awaited message cannot arrive": "is_gone is_overdue is_silent tell"
+    }
+
     phase = Map(Election.Node, Phase)
     leader = Map(Election.Node, Optional(Election.Node))
     net = Network(Election.Node, carries=Kind)

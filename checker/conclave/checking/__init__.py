@@ -7,6 +7,7 @@ every command asks about a configuration. A check goes this way:
 2. An engine in ``adapters/`` answers. The default engine lets several take turns.
 3. ``verdicts/`` makes verdicts of its findings, ``quantitative/`` adds bounds and probabilities, and ``hints/`` advice.
 4. Before *holds*, ``beyond/`` looks past the horizon, and ``timing/`` tries more early timeouts.
+   ``knowledge/`` names what the steps read of other nodes.
 5. After *violated*, ``shared_counterexamples.py`` lets the run refute further properties, ``shrinking/`` rids it of
    needless faults and steps, and ``saved/`` writes it to a file, or replays such a file in a changed model.
 

@@ -17,6 +17,7 @@ from conclave.checking.beyond.sending import send_ahead
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
+from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
@@ -43,7 +44,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     """
     _validate_options(request, name)
     with Scouts(request) as scouts:
-        result = _check_up_to_horizon(request, name, scouts)
+        with watching_compiler(request.model) as compiled:
+            result = _check_up_to_horizon(request, name, scouts)
         result = revise_beyond_horizon(request, result, scouts)
 
     if is_timed(request.model):
@@ -51,7 +53,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
-    result = with_timing_notes(request, result)
+    result = with_knowledge(with_timing_notes(request, result), compiled)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 

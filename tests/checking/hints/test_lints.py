@@ -68,8 +68,7 @@ def test_a_guard_that_is_an_if() -> None:
 
 
 def test_reading_remote_state() -> None:
-    problem = "follow reads self.alive[j], which no other node can know"
-    assert notes(Clairvoyant) == [f"{problem}: write not self.suspects(i, j)"]
+    assert any("follow reads alive of other nodes" in line for line in check(Clairvoyant, n=2, crashes=1).assumptions)
 
 
 class Secretive(Lowest):

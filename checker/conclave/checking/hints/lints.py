@@ -54,9 +54,6 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
             "waits for, not if (see conclave help guards)"
         )
 
-    for rule in rules.values():
-        yield from (f"{rule.name} reads {place}" for place in _remote_alive_reads(rule, exploration.model))
-
     if exploration.is_complete:
         disabled = [rules[stat.name] for stat in rule_stats if stat.name in rules and stat.enabled == 0]
         for rule in disabled:
@@ -88,25 +85,6 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
             if outcome.step.rule in fair and outcome.state == state and not outcome.sent:  # a message may get lost
                 names.add(outcome.step.rule)
     return [rule.name for rule in rules if rule.name in names]
-
-
-def _remote_alive_reads(rule: Rule, model: Model) -> Iterator[str]:
-    """Describe the first place at which a node reads ``alive`` of another node, if there is one."""
-    if not isinstance(model, Crashes) or not rule.is_node_step or rule.function is None:
-        return
-    if rule.function.__module__.startswith("conclave."):  # shipped models do so to have fewer states
-        return
-
-    source = source_of(rule.function)
-    actor = source.parameters[1:2]
-    for node in source.nodes:
-        if not isinstance(node, ast.Subscript) or ast.unparse(node.value) != f"{source.parameters[0]}.alive":
-            continue
-        index = ast.unparse(node.slice)
-        if (index,) != actor:
-            remedy = f"{source.parameters[0]}.suspects({', '.join([*actor, index])})"
-            yield f"{ast.unparse(node)}, which no other node can know: write not {remedy}"
-            return
 
 
 def _late_guard(rule: Rule) -> Iterator[str]:

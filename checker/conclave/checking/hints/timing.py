@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from conclave.checking.timing.link_guards import account_for_bounded_links, guard_reads_network
+from conclave.checking.timing.link_guards import account_for_bounded_links
 from conclave.checking.timing.unordered import is_heartbeat, is_random, is_users
 from conclave.checking.timing.urgency import assumed_urgency, has_clock
 from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting, declared_timeouts
@@ -37,7 +37,7 @@ def with_timing_notes(request: Request, result: Run) -> Run:
 def _with_assumptions(request: Request, result: Run) -> Run:
     model = result.model
     temporal = {prop.name for prop, _ in request.selection.temporal}
-    of_all = [*_guards_on_links(model), *assumed_urgency(model)]
+    of_all = [*assumed_urgency(model)]
 
     def assumptions_of(verdict: Verdict) -> Iterator[Assumption]:
         yield from of_all
@@ -47,17 +47,6 @@ def _with_assumptions(request: Request, result: Run) -> Run:
             yield from assumed_waiting(model)
 
     return result.with_assumptions(assumptions_of)
-
-
-def _guards_on_links(model: Model) -> Iterator[Assumption]:
-    own = [rule for rule in model.rules if is_users(rule) and rule.name == rule.method]
-    watching = [rule for rule in own if rule.kind is not RuleKind.FAULT and guard_reads_network(model, rule)]
-    if watching:
-        names = join_with_and([rule.name for rule in watching])
-        line = f"the guard of {names} reads the network, as no node can, and the runs that it removes are not checked"
-        if any(rule.kind is RuleKind.RULE and rule.expiry is None for rule in watching):
-            line += "; for a timeout, write @timeout in place of that guard"
-        yield from (Assumption(AssumptionKind.READS_NETWORK, rule.name, text=line) for rule in watching)
 
 
 def remedy_for_loop(trace: Trace) -> str:

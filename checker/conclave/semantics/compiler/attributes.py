@@ -23,6 +23,7 @@ from conclave.language.params import Parameter
 from conclave.language.party import OneParty
 from conclave.language.tables import Constants
 from conclave.semantics.compiler import parts
+from conclave.semantics.compiler.access_log import Mention
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import describe, has_type, is_instance_type
 from conclave.semantics.compiler.methods import method_of, methods_of
@@ -164,6 +165,8 @@ def _model_attribute(evaluator: Evaluator, base: SelfReference, name: str, node:
     member = cache.get(key)
     if member is None:
         member = cache[key] = _resolve_member(evaluator, base, name, node)
+    if type(member) in (Place, NetworkReference):
+        evaluator.context.accesses.append(Mention(name, node))
     return evaluator.apply(member.getter, [], {}, node) if type(member) is BoundProperty else member
 
 

@@ -57,6 +57,7 @@ class ClockedSteps:
         self._evaluator = evaluator
         self._timers = list(clock.timers.values())
         self._conditions = TimerConditions(clock, evaluator)
+        self.duration_logs = self._conditions.duration_logs.values()
         self._due: dict[tuple[str, Link], dict[Hashable, Expr]] = {}
         """For each link and each step that receives from it, the condition that it can take a due message."""
 

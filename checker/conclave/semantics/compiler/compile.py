@@ -36,6 +36,7 @@ from conclave.language.rules import Timing
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE, waits_for_halts
+from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
 from conclave.semantics.compiler.checks import (
     blame_model,
     check_some_node_is_up,
@@ -197,6 +198,7 @@ class Compiler:
         self._executions: dict[Candidate, _Execution] = {}
         """The latest execution of each candidate. It is valid while the constants that it read remain constant."""
         self._logged: dict[Candidate, RuleExecution] = {}
+        self._step_logs: dict[Candidate, StepLog] = {}
         self._later_predicates: list[Predicate] = []
         self._timed: TimedSteps | None = None
         self._clocked = None
@@ -310,6 +312,8 @@ class Compiler:
             self._find_dead_counter_reads(live, properties)
 
         self._executions.clear()
+        durations = () if self._clocked is None else self._clocked.duration_logs
+        ON_COMPILED.get()(CompiledSteps(self.model, self.cells.cells, [*self._step_logs.values(), *durations]))
         return self._assemble(live, properties)
 
     def _with_timing(self, live: list[tuple[Candidate, Instance]]) -> list[tuple[Candidate, Instance]]:
@@ -754,6 +758,7 @@ class Compiler:
         is_group = bool(values)
         values = values or [constant(terms, a.type, a.value) for a in candidate.arguments]
         message_code: Expr | None = None
+        accesses: AccessLog = []
         try:
             if self._clocked is not None:
                 self._clocked.begin(context, rule, None if is_group else candidate.arguments)
@@ -775,6 +780,8 @@ class Compiler:
                 budget = terms.int(1) if counter is None else context.load(counter).leaf
                 context.guard(terms.lt(terms.int(0), budget))
                 args = [as_rule_value(terms, value) for value in values]
+                context.accesses = accesses  # so far, all was the environment's work
+                context.guards.clear()
                 returned = execute_function(evaluator, rule.function, [SelfReference(), *args], {}, rule.position)
                 if counter is not None:
                     self._charge_fault(evaluator, counter, budget)
@@ -785,6 +792,9 @@ class Compiler:
                 raise _late_guard_mistake(rule)
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
+        context.accesses = []
+        if not is_group:
+            self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
         if self._clocked is not None and not is_group:
             self._clocked.end(context, rule, candidate.arguments, message_code, candidate)
         context.finish()
@@ -905,6 +915,14 @@ class Compiler:
         context.guard(terms.lt(terms.int(0), remaining))
         position: Any = rule.position
         context.update(place, 0, lambda old: terms.sub(old, terms.int(1)), position)
+
+
+def _step_log(rule: Rule, candidate: Candidate, context: Context, accesses: AccessLog) -> StepLog:
+    actor = None if rule.actor is None else candidate.arguments[rule.actor]
+    if context.enabled is context.terms.false:
+        return StepLog(rule, actor, accesses, (), {})
+    messages = [part for sent in context.sent for part in (sent.guard, sent.source, sent.target, sent.content)]
+    return StepLog(rule, actor, accesses, context.guards + messages, context.changes)
 
 
 def _late_guard_mistake(rule: Rule) -> ModelMistake:

@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf, Type
+from conclave.semantics.compiler.access_log import Access, AccessLog
 from conclave.semantics.compiler.conversion import choose
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.symbolic_values import Aggregate, Box, Place, Value
@@ -163,6 +164,9 @@ class Context:
 
         self.checks: list[Check] = []
         self.log: list[Reached | ReachedCall] = []
+        self.accesses: AccessLog = []
+        self.guards: list[Expr] = []
+        """The condition of each guard, and its path condition."""
         self.sent: list[SentMessage] = []
         self.shifts: tuple[Expr, ...] = ()
         self.used: set[int] = set()
@@ -191,6 +195,7 @@ class Context:
         duplicate.horizon = dict(self.horizon)
         duplicate.reads = {}
         duplicate.history = []
+        duplicate.accesses = []
         return duplicate
 
     @contextmanager
@@ -198,7 +203,7 @@ class Context:
         """Undo all that the block does, except that its reads stay recorded."""
         saved = dict(vars(self))
         for name, value in saved.items():
-            if isinstance(value, list | dict | set) and name not in ("used", "reads"):
+            if isinstance(value, list | dict | set) and name not in ("used", "reads", "accesses"):
                 setattr(self, name, copy(value))
         try:
             yield
@@ -255,6 +260,7 @@ class Context:
         return self.changes
 
     def load(self, place: Place) -> Value:
+        self.accesses.append(Access(place, self.path, self.enabled))
         if self.footprints:
             for row in place.rows:
                 for number in row:
@@ -287,6 +293,7 @@ class Context:
                 position,
             )
 
+        self.accesses.append(Access(place, self.path, self.enabled, position))
         for r, row in enumerate(place.rows):
             condition = None
             if place.selector is not None:
@@ -339,6 +346,7 @@ class Context:
     def guard(self, condition: Expr) -> None:
         """Execute ``when(condition)``. Raise ``Disabled`` if the step is then disabled in every state."""
         terms = self.terms
+        self.guards += self.path, condition
         self.has_late_guard |= self.may_overflow
         self.guard_reads_truncated |= self.reads_truncated
         if self.horizon:  # Python stops at a model error beyond a bound, so later guards disable nothing

@@ -10,6 +10,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.network import Links, Order, monotonic_query_error
+from conclave.semantics.compiler.access_log import Access
 from conclave.semantics.compiler.environment import in_range, is_deliverable
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.packing import pack
@@ -92,12 +93,16 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
     source, target = (evaluator.convert(end, links.node, node) for end in values[:2])
     evaluator.check(_has_link(evaluator, links, source, target), links.missing_link_message(name), node)
 
+    context.accesses.append(Access(place, context.path, context.enabled, node.position, is_send=True))
+    logged = len(context.accesses)
+
     # A message counts as sent even if it cannot arrive.
     arrives = is_deliverable(evaluator, source, target, node)
     context.put(context.SENT, terms.add(context.current(context.SENT), terms.int(1)))
     from_, to = (scalar_index(terms, links.node, end.leaf) for end in (source, target))
     context.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
     context.branch(arrives, lambda: _enqueue(evaluator, place, message, name, node), lambda: None)
+    del context.accesses[logged:]  # delivery is the environment's work
     return NONE
 
 

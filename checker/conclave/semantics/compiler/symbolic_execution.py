@@ -14,6 +14,7 @@ from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.semantics.compiler import assignments, calls
+from conclave.semantics.compiler.access_log import AccessLog, Call
 from conclave.semantics.compiler.context import READ, Context
 from conclave.semantics.compiler.evaluate import EXPRESSIONS
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -50,6 +51,7 @@ class PureCall:
     checks: Sequence[Check]
     is_new: bool
     log: ExecutionLog
+    accesses: AccessLog
 
 
 _NODES_PER_COUNT = 256
@@ -80,6 +82,18 @@ class SymbolicExecution(Evaluator):
         return dispatch(self, "bool", [obj], node, lambda value: truth(self.truth(value, node)))
 
     def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
+        context = self.context
+        outer, path, enabled = context.accesses, context.path, context.enabled
+        context.accesses = []
+        try:
+            return self._call(function, arguments, keywords, position)
+        finally:
+            outer.append(Call(function, position, path, enabled, context.accesses))
+            context.accesses = outer
+
+    def _call(
+        self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None
+    ) -> Any:
         context = self.context
         cache = context.cells.pure_calls
         impure = context.cells.impure
@@ -118,6 +132,7 @@ class SymbolicExecution(Evaluator):
         for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
         context.log.append(ReachedCall(memo.log, context.path, context.enabled))
+        context.accesses = memo.accesses
         return self.box(memo.value) if memo.is_new else memo.value
 
     def _memo_key(self, obj: Any) -> Any:
@@ -148,7 +163,7 @@ class SymbolicExecution(Evaluator):
         is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
         if not is_pure or not _is_immutable(value):
             return None
-        return PureCall(context.reads, value, context.checks, is_new, context.log)
+        return PureCall(context.reads, value, context.checks, is_new, context.log, context.accesses)
 
 
 _IMMUTABLE = (Value, SelfReference, Static)

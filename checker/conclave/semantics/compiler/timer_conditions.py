@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled
 from conclave.language.timeouts.clock import NO_DURATION, Clock, RuleTimer
+from conclave.semantics.compiler.access_log import StepLog
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.environment import is_up
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -48,6 +49,7 @@ class TimerConditions:
         self._clock = clock
         self._evaluator = evaluator
         self._answers: dict[tuple[_Question, RuleTimer], _Answer] = {}
+        self.duration_logs: dict[RuleTimer, StepLog] = {}
 
     def runs_before(self, timer: RuleTimer, step: Context) -> Expr:
         return self._before(self._runs, timer, step).value
@@ -124,4 +126,6 @@ class TimerConditions:
         keys = [as_rule_value(terms, constant(terms, key.type, key.value)) for key in timer.arguments]
         result = execute_function(evaluator, timeout.function, [SelfReference(), *keys], {}, timeout.rule.position)
         code = evaluator.number(evaluator.map_cases(evaluator.snapshot(result, node), encode, node), node)
+        if not state.changes:
+            self.duration_logs[timer] = StepLog(timeout.rule, timer.process, evaluator.context.accesses, [code], {})
         return terms.ite(evaluator.context.error(), terms.int(NO_DURATION), code)

@@ -29,7 +29,11 @@ class AssumptionKind(Enum):
     PROMPT = "prompt"
     SHORT_DELAYS = "short delays"
     """A bound on a link cuts off an urgent step, and so limits how late a message can be."""
-    READS_NETWORK = "reads network"
+    READS = "reads"
+    """A node's step reads what no real node can know. The subject is the variable and the step."""
+    WRITES = "writes"
+    SENDS_FOR_OTHERS = "sends for others"
+    DETECTOR = "suspects"
     ENVIRONMENT = "environment"
     """Where the environment of actors or programs departs from a real one. Suites store its version instead."""
 

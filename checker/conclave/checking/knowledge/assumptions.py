@@ -1,0 +1,155 @@
+"""Names the findings in each *holds*. A shipped model says in ``__assumes__`` what those of its methods mean."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from conclave.base.errors import ConclaveError, Position
+from conclave.checking.knowledge.findings import LINK_STATE, Finding, Use, findings_in
+from conclave.language.data.sizes import SIZES
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
+from conclave.language.diagnostics.warnings import with_own_warnings
+from conclave.language.faults.crashes import Crashes
+from conclave.language.model import Model
+from conclave.language.partitions import Partitions
+from conclave.semantics.compiler.access_log import ON_COMPILED, CompiledSteps
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.trace_text import join_with_and
+
+_FEW_NODES = 3
+
+_KINDS = {
+    Use.READ: AssumptionKind.READS,
+    Use.WRITE: AssumptionKind.WRITES,
+    Use.SEND: AssumptionKind.SENDS_FOR_OTHERS,
+    Use.SUSPECT: AssumptionKind.DETECTOR,
+}
+
+
+@contextmanager
+def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
+    """Yield a list that holds the latest compilation of the model, whatever its sizes."""
+    latest: list[CompiledSteps] = []
+
+    def keep(compiled: CompiledSteps) -> None:
+        other = compiled.model
+        if type(other) is type(model) and {**other.parameters, SIZES: None} == {**model.parameters, SIZES: None}:
+            latest[:] = [compiled]
+
+    token = ON_COMPILED.set(keep)
+    try:
+        yield latest
+    finally:
+        ON_COMPILED.reset(token)
+
+
+def with_knowledge(result: Run, compiled: Sequence[CompiledSteps]) -> Run:
+    model = result.model
+    if not Traits.of(model).has_editable_rules or not any(verdict.is_proof for verdict in result.verdicts):
+        return result
+    found = assumed_knowledge(model, compiled)
+    return result.with_assumptions(lambda _: found)
+
+
+def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> list[Assumption]:
+    compiled = compiled or _compile_small(model)
+    if not compiled:
+        text = "steps read only what their node can know; that is not checked, since the model does not compile"
+        return [Assumption(AssumptionKind.READS, text=text)]
+
+    # One line for each meaning, and else for each step.
+    lines: defaultdict[tuple[str, str], list[Finding]] = defaultdict(list)
+    for finding in findings_in(compiled[0]):
+        meaning = _meaning(model, finding)
+        lines[meaning, "" if meaning else finding.step].append(finding)
+
+    assumptions = {}
+    for (meaning, _), findings in lines.items():
+        text = _with_callers(meaning, findings) if meaning else _describe_step(model, findings)
+        for finding in findings:
+            subject = f"{finding.variable} in {finding.step}".lstrip()
+            assumptions[Assumption(_KINDS[finding.use], subject, text=text)] = None
+    return list(assumptions)
+
+
+def _compile_small(model: Model) -> list[CompiledSteps]:
+    """A proof for every n needs no compiled steps, and a large instance would take long."""
+    from conclave.semantics.compiler.compile import compile_model
+
+    if isinstance(model, Crashes) and model.n > _FEW_NODES:
+        with suppress(ConclaveError):  # other parameters may need this n
+            model = type(model)(**{**model.parameters, "n": _FEW_NODES})
+    with watching_compiler(model) as compiled, suppress(ConclaveError):
+        compile_model(with_own_warnings(model), [], for_search=True)
+    return compiled
+
+
+def _is_users(position: Position | None) -> bool:
+    return position is not None and not position.file.startswith(SHIPPED_DIRS) and not is_conclave_file(position.file)
+
+
+def _meaning(model: Model, finding: Finding) -> str:
+    """Return the words of the innermost shipped method that has any. They never cover a line of the user's."""
+    if finding.use is Use.SUSPECT:
+        return f"{'an eventually' if model.parameters['wrong_suspicions'] else 'a'} perfect failure detector"
+
+    stated = [entry for base in type(model).__mro__ for entry in vars(base).get("__assumes__", {}).items()]
+    for function, position in zip(reversed(finding.functions), reversed(finding.positions), strict=True):
+        if _is_users(position):
+            break
+        for text, methods in stated:
+            if getattr(function, "__name__", "") in methods.split():
+                return str(text)
+    return ""
+
+
+def _with_callers(meaning: str, findings: Sequence[Finding]) -> str:
+    callers: dict[str, Position | None] = {}
+    for finding in findings:
+        for position in filter(_is_users, reversed(finding.positions)):
+            callers.setdefault(finding.step, position)
+    if not callers:
+        return meaning
+
+    text = f"{meaning}, in {join_with_and([f'{step} ({_line(position)})' for step, position in callers.items()])}"
+    if any(finding.use is Use.SUSPECT and _is_users(finding.position) for finding in findings):
+        text += (
+            ". suspects needs no heartbeats: it is true also if only the way back is cut, and false for a leader that "
+            "has stepped down. For missing heartbeats, write @timeout(after=...)"
+        )
+    return text
+
+
+def _describe_step(model: Model, findings: Sequence[Finding]) -> str:
+    places: dict[str, Position | None] = {}
+    for finding in findings:
+        places.setdefault(_describe(model, finding), finding.position)
+
+    step = findings[0].step
+    text = f"{step} {join_with_and([f'{access} ({_line(position)})' for access, position in places.items()])}"
+    is_plain = any(rule.name == step and rule.network is None and rule.expiry is None for rule in model.rules)
+    if is_plain and any(finding.use is Use.READ and finding.variable in model.networks for finding in findings):
+        text += "; if that stands for a timeout, write @timeout(after=...) in its place"
+    return text
+
+
+def _describe(model: Model, finding: Finding) -> str:
+    name = finding.variable
+    is_read = finding.use is Use.READ
+    if finding.use is Use.SEND:
+        return f"sends on {name} in the name of other nodes"
+    if name in model.networks:
+        return f"{'reads' if is_read else 'drops'} the messages in transit on {name}"
+    if name in LINK_STATE and isinstance(model, Partitions):
+        return f"{'reads' if is_read else 'changes'} which links work"
+    if name not in model.declared_variables:
+        return f"restarts the timer {name.removeprefix('_').removesuffix('_waited')} of other nodes"
+    return f"{'reads' if is_read else 'writes'} {name} of other nodes"
+
+
+def _line(position: Position | None) -> str:
+    assert position is not None
+    return f"{Path(position.file).name}:{position.line}"
