@@ -70,12 +70,13 @@ def test_a_split_vote_leads_to_a_timeout_that_ends_it():
 def test_a_guard_that_hides_a_bug_is_named_and_the_remedy_shows_the_bug(guard):
     run = check(vote(guard=guard, votes_twice=True), properties="uniqueness")
     assert run.holds
-    assert ["stand reads the messages in transit" in line and "@timeout" in line for line in run.assumptions] == [True]
+    assert ["reads the messages in transit" in line and "@timeout" in line for line in run.assumptions] == [True]
     assert "uniqueness" in check(vote(RANDOM, votes_twice=True)).violated
 
 
 def test_a_bound_on_a_link_is_no_such_guard():
-    assert not check(vote(guard="within(self.net.count(i, 1 - i) < 2)"), properties="uniqueness").assumptions
+    run = check(vote(guard="within(self.net.count(i, 1 - i) < 2)"), properties="uniqueness")
+    assert [one.stored for one in run.verdict("uniqueness").assumptions] == ["reads leads in stand"]
 
 
 RETRY = """

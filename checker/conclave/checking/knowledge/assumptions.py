@@ -66,7 +66,7 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
         meaning = _meaning(model, finding)
         lines[meaning, "" if meaning else finding.step].append(finding)
 
-    assumptions = {}
+    assumptions: dict[Assumption, None] = {}
     for (meaning, _), findings in lines.items():
         text = _with_callers(meaning, findings) if meaning else _describe_step(model, findings)
         for finding in findings:
