@@ -14,12 +14,14 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import CancelledError
 from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
 
 import pytest
 
 from conclave.base.cache import cache_directory
 from conclave.base.errors import UsageError
+from conclave.base.local_ray import start_local_ray
 from conclave.base.ray_cluster import RayCluster, _require_listener, open_cluster, require_same_version
 from conclave.base.worker import WorkerKilled
 from conclave.checking.loading.find_model import find_model
@@ -33,30 +35,24 @@ BROKEN = 'name = "too far"\nparameters = { most = 9 }\nexpect = { small = "viola
 
 
 @pytest.fixture(scope="module")
-def _on_loopback(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    """Ray talks to nobody else, and keeps its token in a home of its own."""
+def _own_home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Ray keeps its token in a home of its own."""
     home = tmp_path_factory.mktemp("home")
-    # Without this file, its head node asks the metadata services of clouds where it runs, also with statistics off.
-    (home / "ray_bootstrap_config.yaml").write_text("provider: {type: local}")
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("CONCLAVE_CACHE_DIR", str(cache_directory()))
         patch.setenv("HOME", str(home))
-        patch.setenv("RAY_USAGE_STATS_ENABLED", "0")
-        patch.setenv("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", "0")  # on Linux, too: the address of the node is loopback
         pytest.importorskip("ray", reason="needs Ray: pip install ray")
-        patch.setattr("ray._private.ray_constants.ENABLE_RAY_CLUSTER", False)
         yield
 
 
 @pytest.fixture(scope="module")
-def cluster(_on_loopback: None) -> Iterator[str]:
+def cluster(_own_home: None) -> Iterator[str]:
     """The address of a cluster; Ray is connected to it, so that nothing else is waited for."""
     import ray
 
-    found = ray.init(
-        address="local",
+    found = start_local_ray(
+        ray,
         num_cpus=2,
-        include_dashboard=False,
         object_store_memory=100 << 20,
         log_to_driver=False,
         logging_level="error",
@@ -211,6 +207,7 @@ def test_a_token_that_is_missing_or_wrong(token: str | None, cluster: str, tmp_p
     if not (Path.home() / ".ray").exists():
         pytest.skip("this Ray has no tokens")
     environment = {**os.environ, "HOME": str(tmp_path), **({"RAY_AUTH_TOKEN": token} if token else {})}
+    environment["RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"] = "0"  # or it would look for the cluster at the outward address
     command = [sys.executable, "-m", "conclave", "run", "chang-roberts", "n=2", "--cluster", cluster]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=200)
     assert done.returncode == EXIT_USAGE
@@ -219,7 +216,7 @@ def test_a_token_that_is_missing_or_wrong(token: str | None, cluster: str, tmp_p
 
 
 @pytest.mark.middle
-@pytest.mark.usefixtures("_on_loopback")
+@pytest.mark.usefixtures("_own_home")
 @pytest.mark.parametrize(("family", "host"), [(socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "[::1]")])
 def test_an_address_is_tried_before_ray_waits_for_it(family: int, host: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ray.is_initialized", lambda: False)
@@ -236,6 +233,20 @@ def test_an_address_is_tried_before_ray_waits_for_it(family: int, host: str, mon
             pass
         own.listen()
         _require_listener(address)
+
+
+@pytest.mark.middle
+def test_a_local_cluster_listens_and_talks_on_loopback_alone(cluster: str) -> None:
+    psutil = import_module("psutil")  # Ray brings it along
+    with open_cluster(cluster, {}) as machines:
+        assert machines.submit(abs, -1).result() == 1
+
+    ends = []
+    for process in psutil.Process().children(recursive=True):
+        with suppress(psutil.NoSuchProcess):
+            ends += [end.ip for one in process.net_connections() for end in (one.laddr, one.raddr) if end]
+            assert not any(word.endswith("dashboard.py") for word in process.cmdline())
+    assert ends and set(ends) <= {"127.0.0.1", "::1", "::ffff:127.0.0.1"}
 
 
 def test_without_ray(monkeypatch: pytest.MonkeyPatch) -> None:

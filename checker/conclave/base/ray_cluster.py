@@ -26,6 +26,7 @@ from typing import Any
 
 from conclave.base.deadline import POLL_SECONDS, Deadline, NoProcessor
 from conclave.base.errors import UsageError
+from conclave.base.local_ray import start_local_ray
 from conclave.base.numerals import plural
 from conclave.base.sent_files import PACKAGE, SentFiles
 from conclave.base.worker import WorkerKilled
@@ -157,8 +158,11 @@ def ray_connection(address: str) -> Iterator[Any]:
     # Ray installs a handler of its own, with which partial results would not be reported.
     handler = signal.getsignal(signal.SIGTERM)
     try:
-        _require_listener(address)
-        ray.init(address=address, logging_level=logging.ERROR, log_to_driver=False)
+        if _is_local(address):
+            start_local_ray(ray, logging_level=logging.ERROR, log_to_driver=False)
+        else:
+            _require_listener(address)
+            ray.init(address=address, logging_level=logging.ERROR, log_to_driver=False)
     except (OSError, RuntimeError, ValueError) as error:
         raise UsageError(_connection_advice(address, str(error))) from None
     finally:
@@ -170,6 +174,11 @@ def ray_connection(address: str) -> Iterator[Any]:
         yield ray
     finally:
         ray.shutdown()
+
+
+def _is_local(address: str) -> bool:
+    """Return whether Ray would start a cluster for this address."""
+    return address == "local" or (address == "auto" and os.environ.get("RAY_ADDRESS") == "local")
 
 
 def _require_listener(address: str) -> None:
