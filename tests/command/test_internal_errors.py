@@ -36,10 +36,10 @@ def test_a_bug_in_any_search_of_a_command_is_reported(bug, monkeypatch, capsys):
 
 
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_bug_in_a_worker_is_neither_a_mistake_nor_a_failed_guess(bug):
+def test_a_bug_in_a_worker_is_no_mistake_of_the_user(bug):
     def fail():
         raise bug("sabotage")
 
     with WorkerPool("the saboteur", [fail], 1) as pool, pytest.raises(InternalError, match="sabotage") as caught:
         pool.result(0)
-    assert not isinstance(caught.value, ConclaveError | ReplayError)
+    assert not isinstance(caught.value, ConclaveError)

@@ -3,12 +3,12 @@
 Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 
 * Everything can be stopped. Long loops call ``check_deadlines``. What cannot be interrupted works in a process of its
-  own (``worker.py``), or in a thread that is left behind (``waiting.py``).
+  own (``worker.py``), or, if it soon ends by itself, in a thread that is left behind (``waiting.py``).
 * A fork waits for the other threads: their tasks start in ``waiting.py``, and a ``Worker`` forks only when none is
   left. CaDiCaL, cvc5 and LLVM's optimizers run in a ``FreshWorker``, a new interpreter without the memory of a search.
-  Only the optimizer of the kernels outlives a normal exit, to fill the cache.
+  Only the optimizer of the kernels outlives the command, to fill the cache. Nothing outlives a call of the API.
 * ``scheduler.py`` shares the cores among tasks of unknown length, ``worker_pool.py`` and ``shared_work.py`` among the
-  items of a list, and ``ray_cluster.py`` runs work on other machines.
+  items of a list, and ``ray_cluster.py`` runs work on other machines, or with ``local_ray.py`` on this one.
 * Files are replaced in one step (``replace_file.py``), and a result is cached under a digest of everything that it
   depends on (``cache.py``).
 * Python versions differ in few places. Only ``annotations.py`` reads annotations and signatures, ``lazy_imports.py``

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import errno
 import os
+import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager, suppress
@@ -22,6 +23,9 @@ from conclave.base.locks import FORK_LOCK
 T = TypeVar("T")
 
 _THREAD_NAME = "conclave task"
+
+PERIODIC_THREADS: list[Callable[[], None]] = []
+"""For each thread that wakes up periodically, a function that ends it until it is needed again."""
 
 _tasks: set[Future[Any]] = set()
 os.register_at_fork(after_in_child=_tasks.clear)
@@ -46,6 +50,16 @@ def threads_idle() -> Iterator[None]:
                 return
         wait(_tasks.copy(), POLL_SECONDS)
         check_deadlines()
+
+
+def finish_threads() -> None:
+    """Wait for the tasks that were abandoned, and end the threads that wake up periodically."""
+    for stop in PERIODIC_THREADS:
+        stop()
+    wait(_tasks.copy())
+    for thread in threading.enumerate():
+        if thread.name == _THREAD_NAME:  # those of a pool have a number, and wait for more tasks
+            thread.join()
 
 
 class Threads(ThreadPoolExecutor):
@@ -77,7 +91,10 @@ def await_result(work: Future[T], stop: Callable[[], object] | None = None) -> T
 
 
 def start_in_thread(work: Callable[[], T]) -> Future[T]:
-    """Start ``work`` in a daemon thread, which inherits the active deadlines."""
+    """Start ``work`` in a thread, which inherits the active deadlines.
+
+    Python's exit waits for it. A daemon thread that returns from native code during the exit can crash the process.
+    """
     future: Future[T] = Future()
 
     def run() -> None:
@@ -87,14 +104,15 @@ def start_in_thread(work: Callable[[], T]) -> Future[T]:
             future.set_exception(error)
 
     with FORK_LOCK.lock:
-        Thread(target=copy_context().run, args=(run,), name=_THREAD_NAME, daemon=True).start()
+        Thread(target=copy_context().run, args=(run,), name=_THREAD_NAME, daemon=False).start()
         return _tracked(future)
 
 
 def iterate_in_thread(items: Iterator[T]) -> Iterator[T]:
     """Iterate in another thread, for native code that cannot be stopped. Raises like ``check_deadlines``.
 
-    The thread is then abandoned, and runs until it checks the deadlines itself or the process exits.
+    The thread is then abandoned, and runs until it checks the deadlines itself or the process exits. So this is
+    for workers, which are killed in the end.
     """
     # An item comes in a list, so that an empty one can stand for the end.
     while fetched := await_result(start_in_thread(lambda: [*islice(items, 1)])):

@@ -5,7 +5,8 @@ message is the exception that ended the work, if any, which the reader of the me
 so the work need not cooperate, and may be in native code. It also watches a socket whose other end only this process
 holds: Linux kills it when that end closes, however this process ends. Other systems use ``parent.py``.
 
-A ``FreshWorker`` starts a new interpreter instead. Only one that holds a lock may finish after a normal exit.
+A ``FreshWorker`` starts a new interpreter instead. Only one that holds a lock may finish after a normal exit of the
+command. The Python API leaves nothing behind: see ``contained``.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ import traceback
 import warnings
 import weakref
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -33,7 +34,7 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
-from conclave.base.waiting import threads_idle
+from conclave.base.waiting import finish_threads, threads_idle
 
 Work = Callable[[Channel], object]
 
@@ -225,7 +226,7 @@ class FreshWorker(Worker):
         return nullcontext()
 
     def _start(self, work: Work, end: socket.socket, watched: socket.socket, is_quiet: bool) -> int:
-        may_outlive = bool(self._locks)
+        may_outlive = bool(self._locks) and not _is_contained
         with TemporaryFile() as job:  # a socket would block until the interpreter has started
             pickle.dump((self.name, work, self._memory, is_quiet, may_outlive), job)
             job.seek(0)
@@ -248,10 +249,44 @@ def wait_for_message(workers: Iterable[Worker]) -> None:
         selector.select(POLL_SECONDS)
 
 
+def is_worker() -> bool:
+    return _is_worker
+
+
+@contextmanager
+def contained() -> Iterator[Callable[[], None]]:
+    """After the block, no worker or thread that it has started is at work.
+
+    Yields a function that waits for the workers that hold a lock, whose work is otherwise lost.
+    """
+    global _is_contained
+    was_contained = _is_contained
+    older = set(_workers)
+
+    def let_finish() -> None:
+        for worker in set(_workers) - older:
+            while isinstance(worker, FreshWorker) and worker._locks and not worker.is_finished:
+                wait_for_message([worker])
+                with suppress(GaveUp, WorkerFailed):  # its owner repeats the work, and meets the same exception
+                    next(worker.messages(), None)
+
+    _is_contained = True
+    try:
+        yield let_finish
+    finally:
+        _is_contained = was_contained
+        try:
+            finish_threads()  # first, since a thread may still start a worker
+        finally:
+            for worker in set(_workers) - older:
+                worker.stop()
+
+
 # The process.
 
 _workers: weakref.WeakSet[Worker] = weakref.WeakSet()
 _is_worker = False
+_is_contained = False
 
 
 def _disown_workers() -> None:
@@ -350,7 +385,7 @@ def _problem_of(name: str, work: Work, channel: Channel) -> Exception | None:
     except (UsageError, ModelMistake, GaveUp) as problem:
         return _portable(problem)
     except InternalError as bug:
-        return bug if isinstance(bug, WorkerFailed) else InternalError(str(bug))
+        return bug
     except MemoryError:
         return OutOfMemory(f"{name} ran out of memory")
     except SystemExit:

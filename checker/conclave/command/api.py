@@ -8,9 +8,10 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import wraps
 from os import PathLike, fspath
 from os.path import relpath
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from conclave.base.locks import API_LOCK
 
@@ -28,7 +29,29 @@ _EXPLORE_SECONDS = 60.0
 """The default time limit of ``explore``."""
 
 
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+def _leaving_no_work(function: Callable[P, T]) -> Callable[P, T]:
+    """The caller's process goes on, so no thread or process of Conclave may be at work when the function returns."""
+
+    @wraps(function)
+    def call(*arguments: P.args, **keywords: P.kwargs) -> T:
+        from conclave.base.worker import contained
+
+        __tracebackhide__ = True  # for pytest
+        with contained() as let_finish:
+            result = function(*arguments, **keywords)
+            if keywords.get("seconds") is None and not getattr(result, "interrupted", False):
+                let_finish()  # the optimizer of the kernels, which takes seconds once and fills the cache
+            return result
+
+    return call
+
+
 @API_LOCK.synchronized
+@_leaving_no_work
 def check(
     model: type[Model | Actor] | Model | str | PathLike[str],
     *,
@@ -100,6 +123,7 @@ def _notes_on_where(model: Model) -> list[str]:
 
 
 @API_LOCK.synchronized
+@_leaving_no_work
 def check_faults(
     model: type[Model | Actor] | str | PathLike[str],
     *,
@@ -205,6 +229,7 @@ def _bind_model(model: object, name: str, cls: type[Model], parameters: Mapping[
 
 
 @API_LOCK.synchronized
+@_leaving_no_work
 def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
     """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``::
 

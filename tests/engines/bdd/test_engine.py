@@ -174,6 +174,7 @@ def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> No
         return Confirmation(len(obligations), len(obligations))
 
     monkeypatch.setattr(confirm, "discharge", record)
+    monkeypatch.setattr(bdd, "is_worker", lambda: True)  # so that it records in this process
     run_engine(Request(Bully(n=2), "bully", ["uniqueness"], 1 << 30, deadline), "bdd")
     [(seconds_left, megabytes)] = granted
     assert seconds_left > 2.5 and megabytes < 1024

@@ -25,6 +25,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.locks import FORK_LOCK
+from conclave.base.waiting import PERIODIC_THREADS
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.import_draws import is_stdlib, resolve, syntax_tree
@@ -222,21 +223,29 @@ class _Watchdog:
         self.step: tuple[int, int, CallMonitor] | None = None
         self._steps = 0
         self._thread: threading.Thread | None = None
+        self._is_over = threading.Event()
+        PERIODIC_THREADS.append(self._stop)
 
     def begin(self, monitor: CallMonitor) -> None:
         self._steps += 1
         self.step = self._steps, threading.get_ident(), monitor
         if self._thread is None or not self._thread.is_alive():
+            self._is_over = threading.Event()
             self._thread = threading.Thread(target=self._watch, name="watchdog", daemon=True)
             self._thread.start()
 
+    def _stop(self) -> None:
+        thread = self._thread
+        if thread is not None and thread.is_alive() and self.step is None:
+            self._is_over.set()
+            thread.join()
+
     def _watch(self) -> None:
-        pause = threading.Event()
         interval = STEP_TIMEOUT_SECONDS / _SAMPLES_PER_TIMEOUT
         steps = -1
         idle_samples = 0
         samples = list[float]()
-        while not pause.wait(interval) and (self.step is not None or steps != self._steps):
+        while not self._is_over.wait(interval) and (self.step is not None or steps != self._steps):
             step = self.step
             if step is None or step[0] != steps:
                 steps = self._steps

@@ -8,13 +8,16 @@ one, the proof is dropped. If Z3 runs out of time, the verdict is *holds*, marke
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
+from conclave.base.worker import is_worker
 from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck
 from conclave.checking.engine import timed_run
+from conclave.checking.in_worker import check_in_worker
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
@@ -38,6 +41,7 @@ from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
 from conclave.semantics.requests.request import Request
@@ -90,13 +94,20 @@ class BddCheck:
 
     def check(self) -> Run:
         request = self._request
-        stopped = None
         try:
             with interruptible(request.deadline):
                 subjects = list(self._subjects())
         except GaveUp as problem:
             return compilation_stopped(request, BDD, problem)
 
+        if is_worker() or not Traits.of(request.model).has_portable_states:
+            return self._prove(subjects, request)
+        result = check_in_worker("the decision diagrams", partial(self._prove, subjects), request)
+        return replace(result, model=subjects[-1].system.model)
+
+    def _prove(self, subjects: list[ProofSubject], request: Request) -> Run:
+        self._request = request
+        stopped = None
         system = subjects[-1].system
         chosen = request.selection
         self._model = system.model

@@ -11,15 +11,15 @@ What the reduced graph cannot decide, such as whether a link of a given capacity
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Generator, Iterator
+from contextlib import closing, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.base.waiting import iterate_in_thread
+from conclave.base.worker_iterator import iterate_in_worker
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.bdd.queues import INDEXING_UNSUPPORTED
@@ -182,18 +182,18 @@ class ReducedCheck:
 
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
         """Raise ``Unsupported`` if nothing can be reduced."""
-        proof = self._prove(system)
-        while self._reduction is None:
-            with interruptible(self._request.deadline):
-                self._reduction = next(proof)
-            if self._reduction is None:
-                self._on_costly_proof()
+        with closing(self._prove(system)) as proof:
+            while self._reduction is None:
+                with interruptible(self._request.deadline):
+                    self._reduction = next(proof)
+                if self._reduction is None:
+                    self._on_costly_proof()
 
         if not any(self._reduction):
             raise Unsupported("its proof finds no step that the search may take at once or put off")
         return replace(system, reduction=self._reduction)
 
-    def _prove(self, system: TransitionSystem) -> Iterator[Reduction | None]:
+    def _prove(self, system: TransitionSystem) -> Generator[Reduction | None, None, None]:
         """Yield like ``find_reduction``."""
         proved = system
         open_links = frozenset[int]()
@@ -226,7 +226,9 @@ class ReducedCheck:
         self._hides_full_link = not open_links.issuperset(links_of(proved))
         proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_eager)
         # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
-        for reduction in iterate_in_thread(proof) if self._is_compiled else proof:
+        if self._is_compiled:
+            proof = iterate_in_worker("the proof of the reduction", proof, Unsupported, MemoryError)
+        for reduction in proof:
             yield None if reduction is None else _transfer(reduction, proved, system)
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:

@@ -17,7 +17,7 @@ from conclave.base.worker import FreshWorker, Work, WorkerFailed
 class BackgroundOptimizer:
     """Starts and polls the optimizing process.
 
-    The process takes a few seconds and outlives a normal exit; otherwise short searches would never fill the cache.
+    The process takes a few seconds and outlives the command; otherwise short searches would never fill the cache.
 
     path: the cache file.
     work: the function that the process runs to write that file.
@@ -53,7 +53,8 @@ class BackgroundOptimizer:
     def _has_ended(self) -> bool:
         if self._starter != os.getpid():  # in a forked copy, the worker is another process's
             self._worker = None
-        if self._worker is None:
+        if self._worker is None or self._worker.is_finished:  # a call of the API stops it when it returns
+            self._worker = None
             return False
         with suppress(GaveUp, WorkerFailed):  # the fallback runs into the same error, if there is one
             next(self._worker.messages(), None)
