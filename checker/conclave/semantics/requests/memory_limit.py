@@ -69,10 +69,14 @@ def memory_remedy() -> str:
 # Free memory: of the machine, of this process's control groups, and under its resource limits.
 
 _CGROUP_FILES = (
-    ("memory.max", "memory.current", "inactive_file"),
-    ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file"),
+    ("memory.max", "memory.current", ("inactive_file", "active_file", "slab_reclaimable")),
+    ("memory.limit_in_bytes", "memory.usage_in_bytes", ("total_inactive_file", "total_active_file")),
 )
-"""For cgroups v2 and v1: the limit file, the usage file (with subgroups), and the key of the page cache."""
+"""For cgroups v2 and v1: the limit file, the usage file (with subgroups), and the keys of what the kernel reclaims.
+
+See ``memory.stat`` in the kernel's ``admin-guide/cgroup-v2.rst``. The key ``file`` would be too much: it includes tmpfs
+and shared memory, which stay unless there is swap.
+"""
 
 
 def free_memory(root: Path = Path("/")) -> int:
@@ -102,10 +106,10 @@ def _free_in_machine(root: Path) -> int:
 def _free_in_cgroups(root: Path) -> Iterator[int]:
     """Yield the free bytes of each control group of this process, including their ancestors."""
     for group in control_groups("memory", root):
-        for limit, usage, cached in _CGROUP_FILES:
+        for limit, usage, reclaimable in _CGROUP_FILES:
             with suppress(OSError, ValueError):  # No such group, or no limit.
                 max_bytes = int((group / limit).read_text())
-                cache = _read_field(group / "memory.stat", cached, unit=1)  # reclaimable
+                cache = sum(_read_field(group / "memory.stat", key, unit=1) for key in reclaimable)
                 yield max_bytes - max(0, int((group / usage).read_text()) - cache)
 
 
