@@ -36,3 +36,16 @@ def test_the_cache_of_inner_groups_is_free_in_version_1(tmp_path):
     files = {"limit_in_bytes": 8000, "usage_in_bytes": 7990, "stat": "inactive_file 0\ntotal_inactive_file 7000"}
     root = machine(tmp_path, "4:memory:/job/step", {f"memory/job/memory.{k}": v for k, v in files.items()})
     assert free_memory(root) == 7010
+
+
+@pytest.mark.parametrize("active", [0, 1500, 4000])
+def test_page_cache_is_free_on_either_list_but_shared_memory_is_not(tmp_path, active):
+    """Of 8000 bytes, 1000 are anonymous, 2000 are in tmpfs, and the rest is cache or unused."""
+    lists = f"active_file {active}\ninactive_file {4000 - active}"
+    stat = f"anon 1000\nfile 6000\nshmem 2000\nslab_reclaimable 500\n{lists}"
+    files = {"memory.max": 8000, "memory.current": 7500, "memory.stat": stat}
+    assert free_memory(machine(tmp_path / "v2", "0::/", files)) == 5000
+
+    stat = f"total_cache 6000\n{lists}".replace("\n", "\ntotal_")
+    files = {"memory/memory.limit_in_bytes": 8000, "memory/memory.usage_in_bytes": 7000, "memory/memory.stat": stat}
+    assert free_memory(machine(tmp_path / "v1", "4:memory:/", files)) == 5000

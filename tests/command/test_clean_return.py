@@ -2,6 +2,7 @@
 
 import os
 import signal
+import subprocess
 import sys
 import threading
 import time
@@ -16,6 +17,8 @@ from conclave.base.deadline import Cause
 from conclave.base.waiting import start_in_thread
 from conclave.base.worker import FreshWorker, contained
 from conclave.checking.engine import engines
+from conclave.engines.bdd.diagrams import new_manager
+from conclave.engines.bdd.forking import release_managers
 from tests.random_cases import large, middle
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
@@ -49,7 +52,14 @@ OPERATIONS = {
 
 @pytest.mark.parametrize("engine", OPERATIONS)
 @pytest.mark.parametrize("cause", [Cause.INTERRUPT, middle(Cause.TIME)])
-def test_an_operation_that_cannot_be_interrupted_is_ended(engine, cause, monkeypatch):
+def test_an_operation_that_cannot_be_interrupted_is_ended(engine, cause):
+    """In a new process, since other tests may have left managers of OxiDD in this one."""
+    code = f"from {__name__} import *; stop_endless_operation({engine!r}, {cause})"
+    subprocess.run([sys.executable, "-c", code], cwd=Path(__file__).parents[2], check=True, timeout=300)
+
+
+def stop_endless_operation(engine, cause):
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     caller = os.getpid()
 
     def endless(*_):
@@ -57,10 +67,21 @@ def test_an_operation_that_cannot_be_interrupted_is_ended(engine, cause, monkeyp
             os.kill(caller, signal.SIGINT)
         time.sleep(600)
 
-    monkeypatch.setattr(OPERATIONS[engine], endless)
+    pytest.MonkeyPatch().setattr(OPERATIONS[engine], endless)
     result = check("bully", n=2, properties="uniqueness", engine=engine, seconds=2 if cause is Cause.TIME else None)
     assert result.verdict("uniqueness").cause is cause
     assert result.interrupted == (cause is Cause.INTERRUPT)
+    assert at_work() == {threading.get_ident()}
+
+
+@pytest.mark.parametrize("engine", OPERATIONS)
+def test_a_process_with_a_manager_of_oxidd_is_not_forked(engine, monkeypatch):
+    manager = new_manager(1 << 12)
+    while release_managers():  # its threads have yet to name themselves
+        time.sleep(0.01)
+    monkeypatch.setattr(os, "fork", None)
+    assert check("bully", n=2, properties="uniqueness", engine=engine, threads=1).holds
+    del manager
 
 
 @pytest.mark.parametrize("engine", engines())

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from conclave.base.channel import Channel
 from conclave.base.waiting import iterate_in_thread
-from conclave.base.worker import Worker, is_worker
+from conclave.base.worker import Worker
 
 T = TypeVar("T")
 
@@ -25,10 +25,8 @@ def iterate_in_worker(name: str, items: Iterator[T], *expected: type[Exception])
                 channel.send(kind(str(problem)))
 
     try:
-        worker = None if is_worker() else Worker(name, lambda channel: Context().run(serve, channel))
+        worker = Worker(name, lambda channel: Context().run(serve, channel))
     except OSError:  # no process can be started
-        worker = None
-    if worker is None:
         yield from iterate_in_thread(items)
         return
 

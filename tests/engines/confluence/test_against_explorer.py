@@ -72,14 +72,15 @@ def test_random_protocols(seeds: range) -> None:
 @batches(20, full=600)
 def test_random_rings(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     """A node that hears from one other has a stubborn set whenever a message waits for it."""
-    sizes, prove = [], reduced_check.iterate_in_worker
+    sizes, prove = [], reduced_check.find_reduction
 
     def spy(*arguments):
         *_, reduction = prove(*arguments)
         sizes.append(len(reduction.stubborn))
         yield reduction
 
-    monkeypatch.setattr(reduced_check, "iterate_in_worker", spy)
+    monkeypatch.setattr(reduced_check, "find_reduction", spy)
+    monkeypatch.setattr(reduced_check, "is_worker", lambda: True)  # so that it records in this process
     shown = sum(map_examples(compare_protocol, protocols(is_ring=True), seeds=seeds), Counter())
     assert shown["states holds"] and sum(map(bool, sizes)) >= 5, (shown, sizes)
 

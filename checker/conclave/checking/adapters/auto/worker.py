@@ -13,6 +13,7 @@ from conclave.base.worker import Worker
 from conclave.checking.engine import PortfolioRole
 from conclave.checking.run_engine import dispatch
 from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.engines.bdd.forking import release_managers
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -52,6 +53,7 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
         )
         _answer(own, engine, channel)
 
+    release_managers()
     # The process is forked in the middle of the explorer's work, whose deadlines and limits are context variables.
     return Worker(engine, lambda channel: Context().run(work, channel), memory=memory, is_scheduled=True)
 

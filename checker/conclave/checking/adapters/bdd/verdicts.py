@@ -26,6 +26,7 @@ from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.bdd.confirm import ConfirmationScript, read_proof, verify
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
 from conclave.engines.bdd.discharge import Confirmation
+from conclave.engines.bdd.forking import release_managers
 from conclave.engines.bdd.prover import BddProver, Proved, Refuted
 from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.engines.bdd.subject import ProofSubject, counter_limit_for, proof_subject
@@ -100,7 +101,7 @@ class BddCheck:
         except GaveUp as problem:
             return compilation_stopped(request, BDD, problem)
 
-        if is_worker() or not Traits.of(request.model).has_portable_states:
+        if is_worker() or not Traits.of(request.model).has_portable_states or not release_managers():
             return self._prove(subjects, request)
         result = check_in_worker("the decision diagrams", partial(self._prove, subjects), request)
         return replace(result, model=subjects[-1].system.model)
