@@ -76,6 +76,7 @@ class Extent:
 
 _FAULTS = {
     "crashes": ("crash", "crashes"),
+    "sigterms": ("SIGTERM", "SIGTERMs"),
     "restarts": ("restart", "restarts"),
     "late_starts": ("late start", "late starts"),
     "partitions": ("partition", "partitions"),
@@ -93,7 +94,7 @@ _FAULTS = {
     "duplicates": ("duplicated message", "duplicated messages"),
 }
 
-_OF_PROGRAMS = ("preemptions", "skew")
+_OF_PROGRAMS = ("preemptions", "skew", "sigterms")
 """In a model, a parameter of such a name is the model's own."""
 
 NO_FAULTS = "no faults"

@@ -10,6 +10,7 @@ from conclave.language.steps import Step
 from conclave.systems.actors.local import LocalState, MoveOutcome
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.numbering import LookupKind
+from conclave.systems.actors.process import EventKind
 
 STEP_KINDS = {
     "on_start": LookupKind.START,
@@ -23,7 +24,7 @@ STEP_KINDS = {
     "crash_in_timeout": LookupKind.CUT_TIMEOUT,
 }
 """The kind of step that each rule of ``ActorSystem`` looks up."""
-_FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
+_FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART, "sigterm": LookupKind.MESSAGE}
 
 
 def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tuple[LocalState, MoveOutcome] | None:
@@ -36,7 +37,9 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
     model.load(before)
     payload = given.get("message", given.get("timer", 0))
     way = given.get("way", 0) + model._tables.ways * given.get("draw", 0)
-    key = model._key(step.arguments[0].value, step_kind, payload, given.get("sender", 0), way)
+    me = step.arguments[0].value
+    sender = given.get("sender", me) if step_kind.kind is EventKind.MESSAGE else 0
+    key = model._key(me, step_kind, payload, sender, way)
     local, outcome = model._tables.outcome(key)
     return None if outcome is None else (local, outcome)
 

@@ -32,6 +32,7 @@ class ProgramBinder(Binder):
             "connections_time_out": constants.has_tcp and constants.has_link_faults,
             "lose_segment": constants.has_tcp and model.losses,
             "start_comes_late": may_start_late,
+            "sigterm": constants.has_sigterms,
             "launch_late": may_start_late,
         }
         return super().specialize(rule, model) if is_needed.get(rule.name, True) else None

@@ -11,7 +11,15 @@ from conclave.systems.actors.config import ActorConfig, declarations
 from conclave.systems.programs.program import SHARED_PARTY, Program
 from conclave.systems.programs.world import World
 
-ADDED_SETTINGS = {"random_options": 8, "preemptions": 0, "skew": 0, "hash_seeds": 4, "late_starts": 0, "tcp_timeout": 0}
+ADDED_SETTINGS = {
+    "random_options": 8,
+    "preemptions": 0,
+    "skew": 0,
+    "hash_seeds": 4,
+    "late_starts": 0,
+    "tcp_timeout": 0,
+    "sigterms": 0,
+}
 """The defaults of the parameters whose names a program may use for parameters of its own."""
 _MAX_LEADERLESS_SECONDS = 86_400
 

@@ -49,7 +49,8 @@ class ProgramConstants(ActorConstants):
         self.has_link_faults = has_link_faults(parameters)
         self.keeps_orphans = tuple(keeps_orphans(cls, parameters) for cls in behavior.config.classes)
         self.has_silence = has_silence(parameters, self.world)
-        self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_link_faults)
+        self.has_sigterms = self.is_program[0] and behavior.config.setting("sigterms") != 0
+        self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_sigterms or self.has_link_faults)
         self.has_timed_views = "clock in views" in self.world.features
         tcp_timeout = behavior.config.setting("tcp_timeout") if self.has_link_faults else 0
         self.tcp_timeout_ticks = tcp_timeout * 1000 // self.world.tick

@@ -284,6 +284,15 @@ NO_REUSE = _named(
     "no unrelated process gets the pid of one that has ended (hold a flock on the PID file)",
     "posix: kill; psutil: pid_exists",
 )
+NO_SIGTERM = _named("processes", "no signal arrives, so the handler of SIGTERM never runs (see sigterms=)")
+NO_OTHER_SIGNALS = _named(
+    "processes", "no signal such as SIGINT or SIGHUP arrives (install its handler for SIGTERM too, and see sigterms=)"
+)
+SIGNAL_POINTS = _named(
+    "processes",
+    "the handler of SIGTERM runs only where the main thread waits or has used the shared directory, "
+    "not between any two statements (let it only set a flag)",
+)
 NO_TYPING = _named(
     "processes", "nobody types at the terminal (give lines in sys.stdin)", "builtins: input; sys: stdin __stdin__"
 )

@@ -15,7 +15,7 @@ from conclave.systems.actors.process import MachineView, unwatched
 from conclave.systems.actors.snapshot import Snapshot
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.machine import pids
-from conclave.systems.programs.machine.file_system import Contents, home_of, mount_of, shared_volume
+from conclave.systems.programs.machine.file_system import INTERRUPT, Contents, home_of, mount_of, shared_volume
 from conclave.systems.programs.machine.locks import OF_PROCESS
 from conclave.systems.programs.machine.packets import FileCall, FileResult
 from conclave.systems.programs.machine.volume import Caller, Unsupported
@@ -44,13 +44,14 @@ class DirectoryProcess(VirtualProcess):
             self._waiting = [waiter for waiter in self._waiting if waiter[0] != sender]
             self._pids.end(sender)
 
-        result = self._execute(sender, call)
+        interrupted = (sender, *call.arguments) if call.name == INTERRUPT else None
+        result = None if interrupted else self._execute(sender, call)
         if result is not None and call.thread is not None:
             self.post(sender, result)
 
         for waiter in list(self._waiting):
             process, thread, arguments = waiter
-            if not self._blockers(process, arguments):
+            if (process, thread) == interrupted or not self._blockers(process, arguments):
                 self._waiting.remove(waiter)
                 self.post(process, FileResult(thread, "wait_for_lock", False))
         self._show()

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, cast
 
 from conclave.systems.actors.formatting import election_parts, flatten, format_message, format_value, has_type
 from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine.file_system import INTERRUPT
 from conclave.systems.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
 from conclave.systems.programs.machine.scheduler import Phrase
 from conclave.systems.programs.machine.volume import Opened, Status
@@ -42,6 +43,8 @@ def format_packet(message: object, servers: Iterable[type[Server]] = ()) -> str:
 
 
 def _format_call(call: FileCall) -> str:
+    if call.name == INTERRUPT:
+        return "stop waiting for the lock"
     target = call.arguments[0] if call.arguments else ""
     words = [call.name.replace("_", " "), f"file {target}" if isinstance(target, int) else target]
     if call.name == "open":

@@ -11,6 +11,7 @@ from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.machine.peers import CONNECTS
 from conclave.systems.programs.machine.traits import SKEWED
 from conclave.systems.programs.model import ProgramSystem
+from conclave.systems.programs.program import Program
 from conclave.systems.programs.world import World
 
 
@@ -71,10 +72,13 @@ def _idle_faults(config: ProgramConfig) -> Iterator[tuple[str, str]]:
         reasons |= dict.fromkeys(names, "no process sends anything")
     if not config.world.features & {"tcp", "udp"}:  # the calls on a shared directory can be slow, too
         reasons["delays"] = "no process sends anything"
-    if not values["crashes"] and not any(limit for _, limit in config.party_crash_limits()):
+    if not issubclass(config.classes[0], Program):
+        reasons["sigterms"] = "the nodes are no programs"
+    may_go_down = values["crashes"] or config.setting("sigterms")
+    if not may_go_down and not any(limit for _, limit in config.party_crash_limits()):
         reasons["restarts"] = "no process crashes without crashes="
 
     for name, reason in reasons.items():
-        is_on = values[name] is ANY if name == "order" else values[name] != 0
+        is_on = values[name] is ANY if name == "order" else values.get(name, 0) != 0
         if is_on:
             yield name, reason

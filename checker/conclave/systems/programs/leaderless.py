@@ -8,7 +8,8 @@ from conclave.language.classes.overriding import override
 from conclave.language.data.domains import Range, Set, Var
 from conclave.language.rules import invariant, when, within
 from conclave.language.timers import count_down, runs
-from conclave.systems.actors.model import CRASH
+from conclave.systems.actors.model import CRASH, MESSAGE
+from conclave.systems.programs.links import RESET
 from conclave.systems.programs.model import ProgramSystem
 
 LEADER_WITHIN = "leader within"
@@ -53,7 +54,8 @@ class LeaderlessSystem(ProgramSystem):
             self._skip_ticks(stride)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
-        is_fault = kind >= CRASH or (self.tcp_is_lossy[i] and self._constants.is_program[i])
+        is_sigterm = self._constants.has_sigterms and kind == MESSAGE and sender == i and payload == RESET
+        is_fault = kind >= CRASH or is_sigterm or (self.tcp_is_lossy[i] and self._constants.is_program[i])
         super()._take(i, kind, payload, sender, way)
         if is_fault or (i < self.n and self.is_leader(i)):
             self.leaderless_ticks = 0

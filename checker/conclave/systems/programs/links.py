@@ -34,6 +34,7 @@ BOOKKEEPING = (
     "start_is_late",
     "late_starts_left",
     "losses_left",
+    "sigterms_left",
 )
 """The variables that reports leave out."""
 
@@ -208,11 +209,14 @@ class ProgramLinks(ActorSystem):
 
     def forget(self, i: int) -> None:
         self.start_is_late[i] = False
+        self._reset_all(i)
+        super().forget(i)
+
+    def _reset_all(self, i: int) -> None:
         for j in self.Member:
             self.tcp_timed_out[i][j] = False
             self.tcp_overflowed[j][i] = False
             self._reset(i, j)
-        super().forget(i)
 
     # What a step learns of the others
 

@@ -25,7 +25,7 @@ from conclave.systems.programs.constants import (
     TERM,
     ProgramConstants,
 )
-from conclave.systems.programs.links import ProgramLinks
+from conclave.systems.programs.links import RESET, ProgramLinks
 
 
 class ProgramSystem(ProgramLinks):
@@ -42,6 +42,8 @@ class ProgramSystem(ProgramLinks):
     )
     skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
     preemptions = Param(0, "how often a thread loses the processor although it need not wait", least=0, unlimited=True)
+    sigterms = Param(0, "how often a node gets a SIGTERM, as in a rolling update", least=0, unlimited=True)
+    __has_sigterms__ = flags.SIGTERMS
     __has_hash_seeds__ = flags.HASH_SEEDS
     __has_random_options__ = flags.RANDOM_OPTIONS
     __has_skew__ = flags.SKEW
@@ -76,6 +78,13 @@ class ProgramSystem(ProgramLinks):
         when(self.preemptions != 0 and self._constants.is_program[i] and not self.preempting[i])
         self.preempting[i] = True
 
+    @fault(i=Election.Node)
+    def sigterm(self, i: int) -> None:
+        """A node gets a SIGTERM. It is down once its process has ended."""
+        when(self._constants.has_sigterms and self._is_active(i))
+        when(self._view(i, RUNNING) == 1 and not self.__has_ended__(i))
+        self._take(i, MESSAGE, RESET, i, 0)
+
     def _environment(self, i: int) -> int:
         # The status of a process itself needs no bit in the upper half of the mask.
         is_struck = self.__has_preemptions__ and self.preemptions != 0 and self.preempting[i]
@@ -103,6 +112,17 @@ class ProgramSystem(ProgramLinks):
         elif not self._constants.is_absolute[i] and (kind != CRASH or self._machine(i, SPAN) == 0):
             # A server that keeps a span in a crash has data that ages while it is down.
             self.party_stopwatch[i - self.n] = self._machine(i, SPAN)
+        if self._constants.has_sigterms and i < self.n and kind < CRASH and self._view(i, RUNNING) == 0:
+            self._stop(i)
+
+    def _stop(self, i: int) -> None:
+        """A process has ended after a SIGTERM. It has closed its connections, except for those still in transit."""
+        self.alive[i] = False
+        self.disconnect(i)
+        self.__on_crash__(i)
+        self._reset_all(i)
+        for timer in self.Alarm:
+            self._set_ticks(i, timer, 0)
 
     def _reading(self, i: int) -> int:
         return self.stopwatch[i] if i < self.n else self.party_stopwatch[i - self.n]

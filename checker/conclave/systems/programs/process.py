@@ -10,6 +10,7 @@ afterwards. ``ServerProcess`` is much simpler: it has no machine, and calls the 
 import gc
 import inspect
 import os
+import signal
 import sys
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -43,10 +44,10 @@ from conclave.systems.programs.identity.journal import Change
 from conclave.systems.programs.loading.compiled import NotVirtual
 from conclave.systems.programs.loading.modules import Modules
 from conclave.systems.programs.local_variables import Locals
-from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine import pids, signals
 from conclave.systems.programs.machine.endpoints import ANY_HOST, Endpoint
 from conclave.systems.programs.machine.file_system import FileSystem, home_of
-from conclave.systems.programs.machine.gaps import as_failure
+from conclave.systems.programs.machine.gaps import as_failure, is_cancellation
 from conclave.systems.programs.machine.network import Network
 from conclave.systems.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
 from conclave.systems.programs.machine.peers import Status, has_timed_out, keeps_orphans, status_of
@@ -55,6 +56,7 @@ from conclave.systems.programs.machine.scheduler import (
     Phrase,
     Unshown,
     frames_of,
+    is_alive,
     is_users,
     position_in,
     refuse,
@@ -73,7 +75,9 @@ _MANY_REQUESTS = 100
 _LEADERS_EXIT = "leaders exit"
 """A feature of the world."""
 _FINALIZING = "runs its last finalizers"
-"""A trait of a process."""
+_SIGNALED = "a SIGTERM is about to arrive"
+_STOPPING = "has got a SIGTERM"
+"""Traits of a process."""
 
 
 Stacks = list[list[FrameType]]
@@ -336,10 +340,14 @@ class ProgramProcess(VirtualProcess):
         self._advance_clock(event)
         self.network.begin_step()
 
-        if event.kind is not EventKind.CRASH:
+        packet = getattr(event.payload, "value", None)
+        if isinstance(packet, Reset) and event.sender == self.me:
+            # A fault has one outcome. The signal arrives in the next step, which may choose and crash like any other.
+            machine.traits[_SIGNALED] = machine.traits[_STOPPING] = True
+        elif event.kind is not EventKind.CRASH:
             with self.entered(is_looking=False), suppress(StepAborted):
                 self.modules.resume()
-                self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
+                self._handle(event.kind, event.sender, packet)
                 machine.run()
                 self.was_silent = not self.sent
                 if self._looks_for_garbage():
@@ -367,7 +375,8 @@ class ProgramProcess(VirtualProcess):
             self._complete_exit(self._ending)
 
         waits = [t.deadline - machine.now for t in self.machine.threads if t.deadline is not None]
-        self._set_alarm([0] if self._ending and not self._ending.is_complete else waits)
+        is_urgent = not self._ending.is_complete if self._ending else _SIGNALED in self.machine.traits
+        self._set_alarm([0] if is_urgent else waits)
         # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
 
@@ -423,6 +432,12 @@ class ProgramProcess(VirtualProcess):
         self.has_started = True
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
+        if self.machine.traits.pop(_SIGNALED, False) and not self._ending:
+            self.machine.disturb()
+            signals.deliver(int(signal.SIGTERM))
+            if kind is EventKind.TIMEOUT:
+                return
+
         if kind is not EventKind.TIMEOUT:
             self.machine.disturb()
         if kind is EventKind.START:
@@ -448,25 +463,52 @@ class ProgramProcess(VirtualProcess):
                 self._run_script(actor.script, [*map(str, actor.arguments())])
             elif inspect.iscoroutinefunction(actor.main):
                 asyncio = self.modules.import_module("asyncio")
-                asyncio.run(_and_go_on(actor.main, asyncio))
+                asyncio.run(self._and_go_on(actor.main, asyncio))
             else:
                 actor.main()
-                return
+                if not self.setting("sigterms"):
+                    return
+                self._await_sigterm()
+            signals.run_handlers()
         except SystemExit as leaving:
             status = self._status_of(leaving)
+        except BaseException as error:
+            if not self._is_stopped_by(error):
+                raise
+            status = 1
 
         # As Python does at its exit: wait for the threads that are no daemons, then call the handlers of atexit.
-        self.modules.threading._shutdown()
+        self._call_at_exit(self.modules.threading._shutdown, (), {})
         while self.machine.exit_handlers:
-            handler, arguments, keywords = self.machine.exit_handlers.pop()
-            with suppress(SystemExit):
-                handler(*arguments, **keywords)
+            self._call_at_exit(*self.machine.exit_handlers.pop())
 
         if left_at_exit(self.machine) and not self._released_at():  # so that some state shows a new leader
             self.machine.end_step()
         self.machine.traits[_FINALIZING] = True
         finalize_garbage(left_at_exit(self.machine))
         self.exit(status)
+
+    async def _and_go_on(self, main: Callable[[], Any], asyncio: Any) -> None:
+        await main()
+        if _STOPPING not in self.machine.traits:
+            await asyncio.Event().wait()
+
+    def _await_sigterm(self) -> None:
+        """If ``main`` has left the work to threads, its own stays for the handler, and then waits for them."""
+        if _STOPPING not in self.machine.traits:
+            signals.pause()
+            self.machine.wait(lambda: len(self.machine.threads) == 1)
+
+    def _is_stopped_by(self, error: BaseException) -> bool:
+        """Handlers commonly end a program with a ``KeyboardInterrupt`` or a ``CancelledError`` that nobody catches."""
+        return is_alive() and _STOPPING in self.machine.traits and is_cancellation(error)
+
+    def _call_at_exit(self, function: Callable[..., object], arguments: Any, keywords: Any) -> None:
+        try:
+            function(*arguments, **keywords)
+        except BaseException as error:
+            if not isinstance(error, SystemExit) and not self._is_stopped_by(error):
+                raise
 
     def collect_garbage(self) -> int:
         garbage = take_garbage(self.machine)
@@ -482,7 +524,7 @@ class ProgramProcess(VirtualProcess):
             print(leaving.code)
         lines = [(frame.f_code.co_filename, line) for frame, line in walk_tb(leaving.__traceback__)]
         places = [f" at {os.path.basename(file)}:{line}" for file, line in lines if is_users(file)]
-        if status:
+        if status and _STOPPING not in self.machine.traits:
             self.world.notes.add(f"a process exits with status {status}{''.join(places[-1:])}")
         return status
 
@@ -548,6 +590,9 @@ class ProgramProcess(VirtualProcess):
         self.network.close_all()
         self.machine.descriptors = {}
         self.files.exit(self)
+        if _STOPPING in self.machine.traits:  # its node is down, and may restart
+            self.files.write_back()
+            self.crash(self.remains())
 
     def close(self) -> None:
         with as_guest(self.machine):
@@ -590,6 +635,9 @@ class ProgramProcess(VirtualProcess):
 
     def setting(self, name: str) -> int:
         return self.config.setting(name)
+
+    def run_signal_handlers(self) -> None:
+        signals.run_handlers()
 
     def is_struck_by_preemption(self) -> bool:
         """The model says so with the upper bit of the process itself: see ``machine/peers.py``."""
@@ -786,11 +834,6 @@ def script_mistakes(cls: type, script: Any) -> Iterator[ModelMistake]:
 
 def _is_instance(value: Any) -> bool:
     return not has_type(value, (type, FunctionType, MethodType, BuiltinFunctionType, staticmethod))
-
-
-async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:
-    await main()
-    await asyncio.Event().wait()
 
 
 class as_guest:

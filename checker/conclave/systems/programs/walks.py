@@ -8,7 +8,7 @@ from random import Random
 
 from conclave.language.party import party_argument
 from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome
-from conclave.systems.actors.process import ActorEvent, InternedMessage
+from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.systems.actors.walks import ActorWalk
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
@@ -32,6 +32,7 @@ class ProgramWalk(ActorWalk):
             limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
             self._budgets[f"party {fault}"] = int(any(limits))
 
+        self._budgets["sigterms"] = config.setting("sigterms") if issubclass(config.classes[0], Program) else 0
         self._networked = [i for i, cls in enumerate(config.classes) if cls is not SharedDirectory]
         self._loses_segments = False
         self._broken: set[tuple[int, int]] = set()
@@ -52,6 +53,13 @@ class ProgramWalk(ActorWalk):
                 self._broken = around if fault == "partitions" else {(i, j)}
         for link in self._broken:
             self._links.pop(link, None)
+
+        running = [
+            one.me for one in self._states[: self._config.n] if one.is_running and one.machine.exit_status is None
+        ]
+        if running and self._try_fault("sigterms"):
+            me = self._random.choice(running)
+            return me, ActorEvent(EventKind.MESSAGE, self._behavior.no_message, me)
         return super()._fault()
 
     def _environment(self, me: int) -> int:

@@ -365,11 +365,17 @@ class Fingerprint:
         return self._defer(False, [(reference,)])
 
     def _thread(self, thread: Thread) -> Parts:
-        left = None if thread.deadline is None else thread.deadline - self._now
-        self.span = max(self.span, (left or 0) // self._machine.world.tick)
+        waits = map(self._time_until, (thread.deadline, *thread.interrupted_deadlines))
         frames = frames_of(thread.greenlet.gr_frame)
         context = thread.greenlet.gr_context
-        return (thread.ident, thread.is_daemon, left and max(left, 0)), (*frames, context or None, thread.is_ready)
+        return (thread.ident, thread.is_daemon, *waits), (*frames, context or None, thread.is_ready, *thread.signals)
+
+    def _time_until(self, deadline: int | None) -> int | None:
+        if deadline is None:
+            return None
+        left = max(deadline - self._now, 0)
+        self.span = max(self.span, left // self._machine.world.tick)
+        return left
 
     def _is_ignored(self, key: object) -> bool:
         return type(key) is str and (key == _WARNING_REGISTRY or key in self._ignored)

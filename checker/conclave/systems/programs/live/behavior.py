@@ -218,7 +218,7 @@ class LiveBehavior(ProgramBehavior):
         return self._is_users_server[me]
 
     def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
-        if self.may_crash[local.me]:
+        if self.may_crash[local.me] or not local.is_running:
             super()._note_state(local, process)
         if isinstance(process, ProgramProcess) and not process.is_view_timed:
             self._timeless.add(local)

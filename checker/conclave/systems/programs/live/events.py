@@ -86,7 +86,7 @@ class _DirectSteps(ActorSystem):
         event = ActorEvent(_EVENTS[kind], content, sender, self._environment(i), now, way)
         self._last_event = numbering.behavior.step(local, event)
         outcome = self._last_event.outcomes[0]
-        if outcome.after is None:
+        if outcome.after is None or not outcome.after.is_running:
             raise Disabled
 
         if outcome.after.machine.listens != local.machine.listens:

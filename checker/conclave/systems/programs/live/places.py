@@ -20,7 +20,7 @@ CHOICE = "choice"
 """Stands for a fault if there is none. Skewed clocks, random numbers and the order of threads are choices."""
 WITHIN_STEPS = {"lose_segment": SPARING, "preemption": DEVIATION, CHOICE: DEVIATION}
 """These happen as a choice within the next step of a process. Each has the seed that puts it at the first choice."""
-_OF_PROCESSES = ("crash", "pause", "start_comes_late", "gain_tick", "miss_tick", "suspect_wrongly")
+_OF_PROCESSES = ("crash", "sigterm", "pause", "start_comes_late", "gain_tick", "miss_tick", "suspect_wrongly")
 _OF_LINKS = ("link_fails", "cut_link")
 
 

@@ -221,6 +221,8 @@ class LiveRun:
         if i >= len(self.leadership):
             return self.leadership
         local = self.queue.local(i)
+        if not local.is_running:  # it has ended after a SIGTERM
+            return _leadership(system)
         view = 0 if local.leader is None else local.leader + 1, local.term
         return *self.leadership[:i], view, *self.leadership[i + 1 :]
 
@@ -296,8 +298,10 @@ class LiveRun:
             if self.longest_gap is None or ticks > self.longest_gap.ticks:
                 self.longest_gap = Gap(ticks, len(self.steps), is_open=False)
             self._leaderless_since = None
+        elif not self.leadership or not self.queue.system._is_leaderless():
+            self._leaderless_since = None
         elif follows_fault or self._leaderless_since is None:
-            self._leaderless_since = self.now if self.leadership and self.queue.system._is_leaderless() else None
+            self._leaderless_since = self.now
 
     def _holds(self, prop: Property) -> bool:
         try:

@@ -278,6 +278,8 @@ class Swarm:
             step = self._seeded(steps.pop(index))
             if self._take_with_crash(step) or self._run.take(step):
                 self._last_process, *self._last_senders = self._ends(step)
+                if not self._run.queue.local(self._last_process).is_running:  # it may have ended after a SIGTERM
+                    self._plan_recoveries()
                 if random.random() * self._span < 3:  # a few times in each span
                     self._priorities[self._lane(step)] = random.choice(self._levels)
                 return True

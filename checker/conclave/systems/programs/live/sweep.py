@@ -50,6 +50,7 @@ _LAST_OPTIONS = DEVIATION - 1
 """With this seed, a random timeout is the longest of its range."""
 _REPEATED = ("delay", "gain_tick", "miss_tick")
 """These faults take one tick, and their budget is their duration."""
+_RESTARTABLE = ("crash", "sigterm")
 _TITLES = {
     CHOICE: "another choice",
     "cut_link": "a cut link",
@@ -57,6 +58,7 @@ _TITLES = {
     "link_fails": "a broken link",
     "lose_segment": "a lost segment",
     "miss_tick": "a slow clock",
+    "sigterm": "a SIGTERM",
     "start_comes_late": "a late start",
     "suspect_wrongly": "a wrong suspicion",
 }
@@ -114,7 +116,7 @@ class Sweep:
         self._durations = self._durations or durations_of(self._world)
         for duration in (*self._durations[-1:], 0, *self._durations[:-1]):
             for place in self._places:
-                is_worthwhile = duration or place.fault.startswith("crash")
+                is_worthwhile = duration or place.fault.startswith(_RESTARTABLE)
                 if place.key in self._lasting and is_worthwhile and self._is_in_reach(place.fault, duration):
                     yield from self._runs_at(place, duration)
 
@@ -226,6 +228,8 @@ class Sweep:
                 self._overtake(run, lambda step: place.victim in run.rules.link_of(step))
             if not self._goes_on(run) or not run.follow(place.choices[0]):
                 break
+        if place.fault == "sigterm":  # a restart has to wait for the end of the process
+            self._wait(run, 2 * self._longest(), _SURVEY_STEPS, lambda: not run.queue.local(place.victim).is_running)
         if place.fault == "lose_segment":
             self._endure_loss(run, place, duration, leaders)
         elif ends := _ends_of_fault(run, place.fault):
@@ -344,7 +348,7 @@ def _ends_of_fault(run: LiveRun, fault: str) -> list[Step]:
     for rule in filter(is_recovery, run.rules.optional):
         if rule.kind is not RuleKind.FAULT:
             ends += filter(run.is_enabled, run.steps_of(rule))
-        elif fault.startswith("crash") and has_budget(run.rules.model, rule):  # to try it would start the program
+        elif fault.startswith(_RESTARTABLE) and has_budget(run.rules.model, rule):  # to try it would start the program
             ends += run.steps_of(rule)
     return ends
 

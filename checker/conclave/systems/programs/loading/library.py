@@ -281,7 +281,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         "set_wakeup_fd": signals.set_wakeup,
         "default_int_handler": signal.default_int_handler,
         "siginterrupt": _nothing,
-        "pause": lambda: current().suspend(bool),
+        "pause": signals.pause,
         "valid_signals": lambda: set(signals.NUMBERS),
     },
     "_socket": SOCKET,

@@ -16,7 +16,7 @@ from traceback import walk_stack
 from typing import Any
 
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine import pids
+from conclave.systems.programs.machine import pids, signals
 from conclave.systems.programs.machine.clock import TIME
 from conclave.systems.programs.machine.packets import FileCall, FileResult
 from conclave.systems.programs.machine.real_files import INSTALLED, USUAL, RealFiles, is_below
@@ -29,6 +29,10 @@ INODES = "numbers of files"
 """Features of the world. So is each ``Unread`` that a program turns out to read."""
 _STAMPED = {"chmod", "link", "mkdir", "open", "rename", "rmdir", "symlink", "truncate", "unlink", "utime", "write"}
 _WITHOUT_RESULT = {"close", "exit", "rename", "rmdir", "sync", "truncate", "unlink", "unlock", "utime", "write"}
+_RECORDED = ("open", "read", "write")
+"""The kernel of the process has yet to note the result of these calls, so no handler of a signal runs just after."""
+INTERRUPT = "interrupt"
+"""The call by which a thread ends its wait for a lock."""
 
 Place = tuple[bool, Any]
 """Whether something is in the shared directory, and its path or its handle."""
@@ -140,6 +144,11 @@ class FileSystem:
                 node.content = versions[choose(options)]
                 node.older = ()
 
+    def write_back(self) -> None:
+        """A machine that outlives its process loses nothing that was written."""
+        for node in self.volume.written_files().values():
+            node.older = ()
+
     def exit(self, process: Any) -> None:
         """Close all files, as the kernel does when a process ends."""
         self.volume.call(Caller(process.me), "exit")
@@ -192,15 +201,25 @@ class FileSystem:
         machine.process.post(self._party, FileCall(thread, tuple(_caller(name)), name, arguments))
         del machine  # this frame is part of the state
         self._results[thread] = name
-        current().wait(lambda: self._results[thread] != name)
+        self._await_result(thread, name)
 
         result = self._results.pop(thread)
         assert isinstance(result, FileResult)
         if result.refusal:
             _refuse(*result.refusal)
+        if result.error or name not in _RECORDED:
+            signals.run_handlers()
         if result.error:
             raise os_error(result.error)
         return result.value
+
+    def _await_result(self, thread: int, name: str) -> None:
+        """A signal interrupts only the wait for a lock, which may be granted before the directory learns of that."""
+        arrived = signals.pending() if name == "wait_for_lock" else None
+        current().suspend(lambda: self._results[thread] != name or arrived, is_interruptible=False)
+        if self._results[thread] == name:
+            current().process.post(self._party, FileCall(None, tuple(_caller(name)), INTERRUPT, (thread,)))
+            current().suspend(lambda: self._results[thread] != name, is_interruptible=False)
 
     def receive(self, result: FileResult) -> None:
         # To explain a counterexample, messages are also tried in states that do not wait for them.

@@ -9,6 +9,7 @@ import errno
 import os
 import posixpath
 import stat
+import sys
 from functools import cache
 from typing import Any, NoReturn
 
@@ -35,6 +36,7 @@ from conclave.systems.programs.machine.descriptors import (
 from conclave.systems.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
 from conclave.systems.programs.machine.file_system import TIMES
 from conclave.systems.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
+from conclave.systems.programs.machine.signals import run_handlers
 from conclave.systems.programs.machine.volume import O_PATH, Unread
 from conclave.systems.programs.machine.volume import os_error as os_error
 
@@ -68,6 +70,8 @@ def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None
     log = _log_at(caller()) if is_log else None
     descriptor = current().open(OpenFile((place[0], handle), flags, kind, place[1], log))
     system().inheritable.pop(descriptor, None)
+    if sys._getframe(1).f_globals.get("__name__") != "_pyio":  # an exception would leak the descriptor of its file
+        run_handlers()
     return descriptor
 
 

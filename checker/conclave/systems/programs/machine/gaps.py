@@ -89,8 +89,7 @@ def refusal_for(error: BaseException | None) -> ModelMistake | None:
 
 def as_failure(error: BaseException) -> BaseException:
     """Return what the checker raises for an exception that has ended a step or a property of a program."""
-    is_the_checkers = _is_interrupt(error) or type(error).__module__.startswith("conclave.")
-    if isinstance(error, Exception | SystemExit) or is_the_checkers:
+    if not is_cancellation(error):
         return refusal_for(error) or error
 
     # Such as ``asyncio.CancelledError``, which would pass all handlers of the checker.
@@ -99,13 +98,21 @@ def as_failure(error: BaseException) -> BaseException:
     return ordinary.with_traceback(error.__traceback__)
 
 
+def is_cancellation(error: BaseException) -> bool:
+    """Return whether a program has raised something that is neither an error nor an exit."""
+    is_the_checkers = _is_interrupt(error) or type(error).__module__.startswith("conclave.")
+    return not isinstance(error, Exception | SystemExit) and not is_the_checkers
+
+
 def _is_interrupt(error: BaseException) -> bool:
     """Tell Ctrl-C from a ``raise KeyboardInterrupt`` of the program."""
     if not isinstance(error, KeyboardInterrupt) or error.__traceback__ is None:
         return isinstance(error, KeyboardInterrupt)
     last = _innermost(error.__traceback__)
-    is_raised = last.tb_frame.f_code.co_code[last.tb_lasti] in _RAISES
-    return not is_raised or f"{HIDDEN}rewritten" not in last.tb_frame.f_globals
+    frame = last.tb_frame
+    is_raised = frame.f_code.co_code[last.tb_lasti] in _RAISES
+    is_virtual = f"{HIDDEN}rewritten" in frame.f_globals or frame.f_code.co_filename.startswith(_MACHINE)
+    return not (is_raised and is_virtual)
 
 
 def _innermost(traceback: TracebackType) -> TracebackType:

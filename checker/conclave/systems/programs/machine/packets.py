@@ -63,7 +63,10 @@ class Segment:
 
 @dataclass(frozen=True)
 class Reset:
-    """All connections with the sender have broken, in a crash or a partition."""
+    """All connections with the sender have broken, in a crash or a partition.
+
+    No link carries one from a process to itself, so that event stands for a SIGTERM.
+    """
 
 
 @dataclass(frozen=True)

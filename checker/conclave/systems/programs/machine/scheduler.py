@@ -94,6 +94,11 @@ class Thread:
         self.greenlet = greenlet(run)
         self.is_ready: Callable[[], object] | None = None
         self.deadline: int | None = None
+        self.signals: list[int] = []
+        """Those that have arrived, and whose handlers have yet to run. Only the main thread has any."""
+        self.is_interruptible = False
+        self.interrupted_deadlines: list[int | None] = []
+        """Those of the waits within which a handler runs."""
         self.spin = Spin()
         self.generator_hooks: tuple[Any, Any] = (None, None)
         """Python keeps the hooks of asynchronous generators for each thread of the system, which greenlets share."""
@@ -109,7 +114,7 @@ def _has_processor() -> bool:
 
 
 def _is_ready(thread: Thread) -> bool:
-    return thread.is_ready is None or bool(thread.is_ready())
+    return thread.is_ready is None or bool(thread.is_ready() or (thread.signals and thread.is_interruptible))
 
 
 class Machine:
@@ -270,7 +275,9 @@ class Machine:
         lateness = min(self.now // tick, self.world.max_overshoots) * OVERSHOOT / 1e6
         return whole_ticks if abs(exact - whole_ticks) < lateness + _SLACK else round(exact)
 
-    def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
+    def suspend(
+        self, is_ready: Callable[[], object] | None, timeout: Any = None, is_interruptible: bool = True
+    ) -> None:
         thread = self.running
         if thread is None:
             self.note_lack_of_thread()
@@ -279,10 +286,30 @@ class Machine:
         self.is_quiet = False
         if timeout is not None and timeout != math.inf:
             thread.deadline = self.now + self.world.duration(max(self.milliseconds(float(timeout)), not self.is_early))
+        thread.is_interruptible = is_interruptible and is_ready is not None
         self._scheduler.switch()
+        while thread.signals and thread.is_interruptible:
+            self._interrupt(thread)
         thread.is_ready = thread.deadline = None
         if is_ready is not None:
             thread.spin = Spin()
+
+    def _interrupt(self, thread: Thread) -> None:
+        """Run handlers within a wait. Unless one raises, the wait goes on until the same deadline (PEP 475)."""
+        is_ready = None if thread.spin.is_asleep else thread.is_ready
+        thread.interrupted_deadlines.append(thread.deadline)
+        thread.is_ready = thread.deadline = None
+        thread.spin = Spin()
+        try:
+            self.process.run_signal_handlers()
+        except BaseException:
+            thread.interrupted_deadlines.pop()
+            raise
+
+        thread.is_ready = is_ready
+        thread.deadline = thread.interrupted_deadlines.pop()
+        thread.is_interruptible = True
+        self._scheduler.switch()
 
     def wake_one(self) -> None:
         """End one of the waits whose time is over."""
@@ -321,6 +348,7 @@ class Machine:
         thread = self.running
         assert thread is not None
         thread.is_ready = _has_processor
+        thread.is_interruptible = False
         thread.deadline = self.now
         self._scheduler.switch()
         thread.is_ready = thread.deadline = None

@@ -1,4 +1,8 @@
-"""The signals that a process sends to itself, as a leader does that has lost its lease. No others ever arrive."""
+"""Signals: those that a process sends to itself, and the SIGTERM of the fault ``sigterm``.
+
+As in CPython, ``deliver`` only notes a signal and wakes the event loop. The main thread calls the handler later, in
+``run_handlers``: within a wait, or after a call on the shared directory.
+"""
 
 import errno
 import signal
@@ -6,6 +10,8 @@ import sys
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.endpoints import Endpoint
 from conclave.systems.programs.machine.scheduler import MAIN_THREAD, caller, current, frames_of, of_process
 from conclave.systems.programs.machine.threads import get_ident
 from conclave.systems.programs.machine.volume import os_error
@@ -19,6 +25,8 @@ _AT_START: dict[int, Any] = {
 }
 """The handlers that Python installs."""
 NUMBERS = range(1, 65)
+_WAKEUP = "the descriptor that a signal wakes"
+"""A trait of a process."""
 
 
 def get_handler(number: int, /) -> Any:
@@ -50,7 +58,10 @@ def _require_main_thread(call: str) -> None:
 
 def set_wakeup(descriptor: int, /, *, warn_on_full_buffer: bool = True) -> int:
     _require_main_thread("set_wakeup_fd")
-    return -1
+    before: int = current().traits.pop(_WAKEUP, -1)
+    if descriptor != -1:
+        current().traits[_WAKEUP] = descriptor
+    return before
 
 
 def set_handler(number: int, handler: Any, /) -> Any:
@@ -61,10 +72,63 @@ def set_handler(number: int, handler: Any, /) -> Any:
     if number in (signal.SIGKILL, signal.SIGSTOP):
         raise os_error(errno.EINVAL)
 
+    if callable(handler) and handler is not _first_handler(number):
+        _note_handler(number)
     current().signal_handlers[number] = handler
     if handler == _first_handler(number):
         del current().signal_handlers[number]
     return before
+
+
+def _note_handler(number: int) -> None:
+    machine = of_process()
+    if number != signal.SIGTERM:
+        machine.world.assumptions.add(departures.NO_OTHER_SIGNALS)
+    elif not machine.process.setting("sigterms"):
+        machine.world.assumptions.add(departures.NO_SIGTERM)
+    elif machine.process.me < machine.process.config.n:
+        machine.world.assumptions.add(departures.SIGNAL_POINTS)
+
+
+def deliver(number: int) -> None:
+    """A fatal signal arrives from outside. No thread runs."""
+    machine = of_process()
+    handler = _handler(number)
+    if handler == signal.SIG_DFL:
+        machine.process.exit(128 + number)
+    if handler == signal.SIG_IGN:
+        return
+
+    main_thread = machine.threads[0]
+    if number not in main_thread.signals:
+        main_thread.signals.append(number)
+    wakeup = machine.descriptors.get(machine.traits.get(_WAKEUP, -1))
+    if isinstance(wakeup, Endpoint):
+        machine.process.network.write(wakeup, bytes([number]))
+
+
+def pending() -> list[int]:
+    """Return the signals whose handlers the running thread has to call."""
+    thread = current().running
+    return [] if thread is None else thread.signals
+
+
+def run_handlers() -> None:
+    while pending():
+        number = pending().pop(0)
+        handler = _handler(number)
+        if handler is signal.default_int_handler:
+            raise KeyboardInterrupt  # ``gaps.py`` tells it from the user's Ctrl-C by this statement
+        if callable(handler):
+            handler(number, sys._getframe(1))
+        else:  # the program has removed its handler meanwhile
+            raise_signal(number)
+
+
+def pause() -> None:
+    arrived = pending()
+    current().suspend(lambda: arrived, is_interruptible=False)
+    run_handlers()
 
 
 def _position_of(handler: Any) -> Position | None:

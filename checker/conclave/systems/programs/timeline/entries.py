@@ -153,7 +153,7 @@ class TimelineBuilder:
 
     def _add_moment(self, moment: Moment) -> None:
         step = moment.step
-        is_move = moment.event not in (None, EventKind.CRASH)
+        is_move = moment.event not in (None, EventKind.CRASH) and moment.rule != "sigterm"
         if moment.rule == "restart" or not is_move:
             self._add_environment(moment, -2)
         if is_move:
@@ -202,7 +202,7 @@ class TimelineBuilder:
         if moment.outcome.failure is not None:
             raised = raised[:-1]
             self._add_failure(moment)
-        elif (status := _exit_status(moment)) is not None and (status or standing is not None):
+        elif (status := _exit_status(moment)) or _is_stop(moment) or (status == 0 and standing is not None):
             ending = self._add(moment, _LAST, moment.process, f"exits with status {status}" if status else "exits")
             ending.standing = standing
             standing = None
@@ -627,6 +627,12 @@ def _commute(earlier: Entry, arrival: Entry) -> bool:
     if earlier.standing is None or arrival.standing is None:
         return True
     return earlier.standing.leader == earlier.process and arrival.standing.leader == arrival.process
+
+
+def _is_stop(moment: Moment) -> bool:
+    """Return whether a process ends in a move, after a SIGTERM."""
+    after = moment.outcome.after if moment.outcome else None
+    return after is not None and not after.is_running and not is_crash(moment)
 
 
 def _exit_status(moment: Moment) -> int | None:

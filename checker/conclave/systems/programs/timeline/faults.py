@@ -79,6 +79,8 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
     match moment.rule:
         case "crash":
             return Clause(process, "crashes")
+        case "sigterm":
+            return Clause(process, "gets a SIGTERM")
         case "restart":
             return Clause(process, "restarts")
         case "pause":
