@@ -42,6 +42,14 @@ def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     return next(filter(None, growths), "")
 
 
+def growth_in_search(searched: Behavior) -> str:
+    """Say what has kept growing in the longest histories of a search, or return "".
+
+    Random runs miss a number that grows only as long as chance is against them, as a term does with split votes.
+    """
+    return next(filter(None, (describe_growth(searched, local, False) for local in _deepest(searched))), "")
+
+
 def _deepest(behavior: Behavior) -> list[LocalState]:
     """Return for each class of actors its state with the longest history."""
     by_depth = sorted(behavior.states.values(), key=lambda local: local.depth)

@@ -87,9 +87,9 @@ LONG_POLLING = _add(
     "{process} makes {count} requests in a row, which may outlast a tick but take no time; add a sleep to the loop",
 )
 OUTAGE = _named("time", "the time without a leader does not count while {outage} (see leader_needs in the class)")
-_exact(
+UTC = _named(
     "time",
-    "calendars and time zones, on a machine that is set to UTC",
+    "the local time zone is UTC (for another, set TZ in os.environ and call time.tzset() in main)",
     "time: tzset gmtime localtime get_clock_info struct_time timezone altzone daylight tzname asctime ctime strftime "
     "mktime",
 )
@@ -284,6 +284,15 @@ NO_REUSE = _named(
     "no unrelated process gets the pid of one that has ended (hold a flock on the PID file)",
     "posix: kill; psutil: pid_exists",
 )
+ONE_MACHINE = _named(
+    "processes", "the nodes run on one machine, with one host name and one loopback, but private files (see machines=)"
+)
+SEVERAL_MACHINES = _named(
+    "processes",
+    "each node has its own machine or container, with its own host name, loopback and ports (see machines=)",
+    "platform: uname",
+)
+HIDDEN_PIDS = _named("processes", "no node sees the pid of another (give the class a shared directory)")
 NO_SIGTERM = _named("processes", "no signal arrives, so the handler of SIGTERM never runs (see sigterms=)")
 NO_OTHER_SIGNALS = _named(
     "processes", "no signal such as SIGINT or SIGHUP arrives (install its handler for SIGTERM too, and see sigterms=)"
@@ -377,9 +386,17 @@ NO_HALF_OPEN = _named(
 )
 HOST_NAMES = _named(
     "network",
-    "a host name always resolves, at once, and stands for its own address (catch OSError when you connect)",
+    "a host name always resolves, at once, to an IPv4 address of its own (catch OSError when you connect)",
     "_socket: getaddrinfo gethostbyaddr gethostbyname gethostbyname_ex getnameinfo",
 )
+ONE_FAMILY = _named(
+    "network",
+    "IPv4 and IPv6 are one network, although a real socket may take only its own family (use one on both ends)",
+)
+FOUND_BY_PORT = _named(
+    "network", "the name of a node that never binds a port leads to the node that does (see machines=several)"
+)
+UNCONTESTED_PORTS = _named("network", "several nodes of one machine can bind a port at once (give each its own)")
 TLS = _named(
     "network",
     "TLS is transparent: each handshake succeeds at once, and no certificate is checked (test certificates apart)",
@@ -510,8 +527,8 @@ _exact(
 )
 POSTGRES_ALONE = _named(
     "PostgreSQL",
-    "PostgreSQL is one server with the locale C that accepts every login; statements and commits take no time unless "
-    "they wait (see delays=)",
+    "PostgreSQL is one server with the locale C and in UTC that accepts every login; statements and commits take no "
+    "time unless they wait (see delays=)",
 )
 POSTGRES_SERIALS = _named(
     "PostgreSQL", "after a crash of PostgreSQL, serial columns skip no numbers, or {count} (rely only on their order)"

@@ -26,6 +26,7 @@ from conclave.systems.programs.constants import (
     ProgramConstants,
 )
 from conclave.systems.programs.links import RESET, ProgramLinks
+from conclave.systems.programs.world import Machines
 
 
 class ProgramSystem(ProgramLinks):
@@ -43,6 +44,8 @@ class ProgramSystem(ProgramLinks):
     skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
     preemptions = Param(0, "how often a thread loses the processor although it need not wait", least=0, unlimited=True)
     sigterms = Param(0, "how often a node gets a SIGTERM, as in a rolling update", least=0, unlimited=True)
+    machines = Param(Machines.AUTO, "whether the nodes run on one or on several (auto: on one if they meet on it)")
+    __has_machines__ = flags.MACHINES
     __has_sigterms__ = flags.SIGTERMS
     __has_hash_seeds__ = flags.HASH_SEEDS
     __has_random_options__ = flags.RANDOM_OPTIONS

@@ -5,15 +5,18 @@ from collections.abc import Iterable, Iterator
 from conclave.systems.programs import departures
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.machine.endpoints import LOOPBACK
+from conclave.systems.programs.machine.hosts import PLACED
 from conclave.systems.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
 from conclave.systems.programs.program import Program, SharedDirectory
 from conclave.systems.programs.servers.server import Server
-from conclave.systems.programs.world import World
+from conclave.systems.programs.world import Machines, World
 
 
 def describe_network(config: ProgramConfig) -> Iterator[str]:
     values = config.values
     has_tcp = CONNECTS in config.world.features
+    if config.n > 1 and (PLACED in config.world.features or _has_common_address(config)):
+        yield departures.ONE_MACHINE if config.world.has_one_machine else departures.SEVERAL_MACHINES
     if config.size > 1 and not config.setting("late_starts"):
         parties = ", parties first" if any(cls is not SharedDirectory for cls in config.classes[config.n :]) else ""
         yield departures.FIRST_TICK.format(order=parties)
@@ -46,6 +49,11 @@ def describe_outages(config: ProgramConfig) -> Iterator[str]:
             yield departures.OUTAGE.format(outage=outage)
 
 
+def _has_common_address(config: ProgramConfig) -> bool:
+    ports = (binders for protocol in ("tcp", "udp") for binders in config.world.bound_ports(protocol).values())
+    return any(len(binders) > len({host for _, host in binders}) for binders in ports)
+
+
 def _has_several_ports(config: ProgramConfig) -> bool:
     ports = config.world.bound_ports("tcp").values()
     members = [member for binders in ports for member in {member for member, _ in binders}]
@@ -55,7 +63,8 @@ def _has_several_ports(config: ProgramConfig) -> bool:
 
 def shared_port_notes(worlds: Iterable[World]) -> Iterator[str]:
     """A port on loopback is a common lock among the processes of one machine."""
+    worlds = [world for world in worlds if world.machines is Machines.AUTO and not world.has_one_machine]
     ports = {port: binders for world in worlds for port, binders in world.bound_ports("tcp").items()}
     for port, binders in ports.items():
         if len({member for member, host in binders if host == LOOPBACK}) > 1:
-            yield f"each process is a host of its own, so several can bind {LOOPBACK}:{port} at once"
+            yield f"each process is a host of its own, so several can bind {LOOPBACK}:{port} at once (see machines=)"

@@ -85,7 +85,7 @@ _SPECULATIVE_MOVES = 1000
 
 class ProgramTraits(ActorTraits):
     has_timeline = True
-    machine_version = 5  # raise it in each release that changes the states of programs
+    machine_version = 6  # raise it in each release that changes the states of programs
 
 
 class LiveTraits(ProgramTraits):

@@ -12,6 +12,7 @@ import sys
 from collections import defaultdict
 from collections.abc import Mapping
 from copy import deepcopy
+from enum import Enum
 from traceback import walk_stack
 from typing import Any, ClassVar, NoReturn
 
@@ -21,10 +22,21 @@ from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import Retuned, user_position
 from conclave.systems.programs import departures
 from conclave.systems.programs.compared import ComparedDurations
+from conclave.systems.programs.servers.mentions import ZONE
 from conclave.systems.programs.swallowed import SwallowedErrors
 
 _HORIZON = range(12, 121)
 """Limits of the default ``last_tick``, as far as it follows from the waits."""
+NEIGHBORS = "nodes meet on one machine"
+"""A feature of the world."""
+
+
+class Machines(Enum):
+    """Where the nodes run: see ``machine/hosts.py``."""
+
+    AUTO = 0
+    ONE = 1
+    SEVERAL = 2
 
 
 class World:
@@ -50,6 +62,8 @@ class World:
         self.swallowed = SwallowedErrors()
         self._extended_tick = 0
         self.fresh_values: int = values["fresh_values"]
+        machines = values.get("machines")
+        self.machines = machines if isinstance(machines, Machines) else Machines.AUTO  # or the program has the name
         self.memory = 0
         """The age up to which points in time are told apart."""
         self.is_absolute = False
@@ -85,6 +99,10 @@ class World:
         return self._divisor or 1000
 
     @property
+    def has_one_machine(self) -> bool:
+        return NEIGHBORS in self.features if self.machines is Machines.AUTO else self.machines is Machines.ONE
+
+    @property
     def horizon(self) -> int:
         """The number of ticks that an absolute clock shows."""
         default = min(max(4 * self._longest // self.tick, _HORIZON[0]), _HORIZON[-1])
@@ -105,7 +123,7 @@ class World:
             self._retune()
 
     def describe_assumptions(self) -> list[str]:
-        parts = sorted(self.assumptions)
+        parts = sorted(self.assumptions | ({departures.UTC} if ZONE in self.features else set()))
         if self.is_absolute:
             place = ""
             if self.absolute_at:
@@ -202,6 +220,7 @@ class World:
             # Steps that have looked this port up have missed the new binder.
             if (protocol, port) in self._looked_up:
                 self._looked_up.clear()
+                self.assumptions.discard(departures.FOUND_BY_PORT)
                 self._retune()
 
     def bound_ports(self, protocol: str) -> dict[int, list[tuple[int, str]]]:

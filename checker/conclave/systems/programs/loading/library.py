@@ -26,7 +26,7 @@ from conclave.systems.programs.loading.logs import adjust_logging
 from conclave.systems.programs.loading.packages import PACKAGES
 from conclave.systems.programs.loading.pydantic import PYDANTIC
 from conclave.systems.programs.loading.twins import TWINS
-from conclave.systems.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
+from conclave.systems.programs.machine import entropy, finalizers, gaps, hosts, pids, signals, traits, users
 from conclave.systems.programs.machine.addresses import address_of
 from conclave.systems.programs.machine.clock import TIME, set_zone
 from conclave.systems.programs.machine.console import CONSOLE, TERMINAL, read_line
@@ -239,7 +239,10 @@ def _not_at_exit(function: Any) -> None:
 
 def _set_zone() -> None:
     modules = of_process().process.modules
-    vars(modules.import_module("time")).update(set_zone(modules.import_module("os").environ.get("TZ", "UTC")))
+    zone = modules.import_module("os").environ.get("TZ")
+    if zone is None:
+        current().world.assumptions.add(departures.UTC)
+    vars(modules.import_module("time")).update(set_zone("UTC" if zone is None else zone))
 
 
 def _change_variable(name: str | bytes, value: str | bytes | None = None) -> None:
@@ -310,9 +313,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         "kill": pids.kill,
         "sched_getaffinity": _assuming(departures.HOST_FACTS, lambda pid: {0}, only_own=False),
         "sysconf": _assuming(departures.HOST_FACTS, lambda name: 1024),
-        "uname": lambda: os.uname_result(
-            ("Linux", f"node{process.me}" if (process := current().process) else "", "", "", "")
-        ),
+        "uname": lambda: os.uname_result(("Linux", hosts.host_name() if current().process else "", "", "", "")),
         "urandom": entropy.urandom,
     },
     "readline": dict.fromkeys(("set_completer", "parse_and_bind"), _nothing),
@@ -456,7 +457,7 @@ def _adjust_random(random: Any) -> None:
 
 
 def _adjust_uuid(uuid: Any) -> None:
-    uuid.getnode = lambda: of_process().process.me
+    uuid.getnode = hosts.hardware_address
     uuid.uuid1 = lambda *_, **__: uuid.UUID(bytes=entropy.urandom(16), version=1)
 
 
@@ -498,6 +499,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
+    "platform": hosts.adjust_platform,
     "psycopg.waiting": drivers.adjust_waiting,
     "sqlalchemy.util.concurrency": drivers.adjust_concurrency,
     **PYDANTIC,

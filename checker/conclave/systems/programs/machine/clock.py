@@ -423,7 +423,7 @@ def set_zone(zone: str) -> dict[str, Any]:
 
 def _in_zone(convert: Callable[[], T]) -> T:
     """Only the C library knows all forms of ``TZ``, and it has one zone for the checker and all processes."""
-    os.putenv("TZ", current().traits[_ZONE])
+    os.putenv("TZ", current().traits.get(_ZONE, "UTC"))
     try:
         time.tzset()
         return convert()
@@ -439,23 +439,34 @@ def _has_zone() -> bool:
     return Machine.current is not None and _ZONE in Machine.current.traits
 
 
+def _assume_utc() -> None:
+    if Machine.current is not None and not Machine.current.is_quiet:
+        Machine.current.world.assumptions.add(departures.UTC)
+
+
 def _local_calendar(seconds: Any = None) -> time.struct_time:
     moment = _calendar(seconds)
     if _has_zone():
         return _in_zone(lambda: time.localtime(timegm(moment)))
+    _assume_utc()
     return time.struct_time((*moment, "UTC", 0))
 
 
 def _timestamp(moment: Any) -> float:
     if _has_zone():
         return _in_zone(lambda: time.mktime(moment))
+    _assume_utc()
     years, month = divmod(moment[1] - 1, 12)  # ``timegm`` lets only the other fields overflow
     return float(timegm((moment[0] + years, month + 1, *moment[2:])))
 
 
 def _format(layout: str, moment: Any = None) -> str:
     moment = moment or _local_calendar()
-    return _in_zone(lambda: time.strftime(layout, moment)) if _has_zone() else time.strftime(layout, moment)
+    if not _has_zone():
+        if not any(field in str(layout) for field in ("%s", "%z", "%Z")):
+            return time.strftime(layout, moment)
+        _assume_utc()
+    return _in_zone(lambda: time.strftime(layout, moment))
 
 
 def _sleep(seconds: Any) -> None:

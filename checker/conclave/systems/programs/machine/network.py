@@ -26,6 +26,7 @@ from conclave.systems.programs.machine.endpoints import (
     is_loopback,
     is_multicast,
 )
+from conclave.systems.programs.machine.hosts import own_host
 from conclave.systems.programs.machine.packets import Datagram, Held, Segment
 from conclave.systems.programs.machine.peers import (
     CONNECTED_UDP,
@@ -84,7 +85,7 @@ class Network:
         return self.ports.with_lingering([one for link, one in self.connections.items() if one and not link[2]])
 
     def listens(self) -> bool:
-        return any(endpoint.is_listening for endpoint in self.ports.bound)
+        return any(endpoint.is_listening for endpoint in self.ports.bound) or self.ports.holds_contested()
 
     def peers(self) -> int:
         links = [*self.connections, *(link for link, _ in self._held)]
@@ -139,14 +140,16 @@ class Network:
         if port == 0:
             raise os_error(errno.EINVAL)
         require_permission(endpoint, host)
+        self.ports.require_route(endpoint, host)
         if len(data) > _MAX_DATAGRAM:
             raise os_error(errno.EMSGSIZE)
         if endpoint.error:
             raise os_error(endpoint.take_error())
 
         source = self.ports.source_host(endpoint, host)
-        if endpoint.address == (ANY_HOST, port_of(endpoint)) and len(world.binders("udp", port_of(endpoint))) > 1:
-            source = f"node{me}"  # several processes bind the port, so an answer finds this one only by its name
+        is_anonymous = endpoint.address == (ANY_HOST, port_of(endpoint)) and not is_loopback(host)
+        if is_anonymous and len(world.binders("udp", port_of(endpoint))) > 1:
+            source = own_host(self.machine)  # several processes bind the port, so an answer needs the name
 
         # The error for a closed port goes to any socket with this address that is connected to it.
         connected = [one for one in self.ports.bound if (one.address, one.remote) == (endpoint.address, (host, port))]
@@ -213,9 +216,11 @@ class Network:
         """
         self.machine.world.use("tcp")
         self.machine.world.features.add(CONNECTS)
+        self.ports.require_route(endpoint, host)
         endpoint.is_connecting = True
         endpoint.is_dead = False
-        self._try_to_connect(endpoint, LOOPBACK if host == ANY_HOST else host, port)
+        host = LOOPBACK if host == ANY_HOST else host
+        self._try_to_connect(endpoint, host, port)
         if endpoint.is_connecting:
             self.machine.spawn(partial(self._keep_connecting, endpoint, host, port), is_of_program=False)
 

@@ -12,6 +12,8 @@ CONNECTS = "connects"
 """The feature of programs that open TCP connections. The shared directory uses the same links. No rule reads it."""
 CONNECTED_UDP = "connected udp"
 """The feature of programs that learn whether a datagram has met a closed port."""
+CONTESTED = "contested port"
+"""The feature of nodes that compete for a port of their machine."""
 
 
 class Status(Enum):
@@ -36,7 +38,7 @@ def may_crash(config: ActorConfig, member: int) -> bool:
 
 def has_silence(values: Mapping[str, Any], world: World) -> bool:
     """Return whether the mask has an upper half. Without it, a peer that is down counts as closed."""
-    return has_link_faults(values) or CONNECTED_UDP in world.features
+    return has_link_faults(values) or CONNECTED_UDP in world.features or CONTESTED in world.features
 
 
 def keeps_orphans(cls: type, values: Mapping[str, Any]) -> bool:

@@ -1,4 +1,4 @@
-"""Whether a pid is in use. Nodes that share a directory are on one host; any other process is alone on its own."""
+"""Whether a pid is in use. Nodes see those of others if they share a machine, and a directory that keeps the table."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import posixpath
 import re
 
 from conclave.systems.programs import departures
+from conclave.systems.programs.machine.hosts import can_meet_locally
 from conclave.systems.programs.machine.scheduler import of_process, refuse
 from conclave.systems.programs.machine.signals import raise_signal
 from conclave.systems.programs.machine.traits import FIRST_PID, getpid
@@ -56,6 +57,10 @@ def pid_exists(pid: int) -> bool:
     if pid in (_PARENT, getpid()):
         return True
     if of_process().process.files.mount is None:
+        if of_process().world.has_one_machine and pid >= FIRST_PID:
+            of_process().world.assumptions.add(departures.HIDDEN_PIDS)
+        return False
+    if pid < FIRST_PID or not can_meet_locally(of_process()):
         return False
     of_process().world.use(_TABLE)
     return bool(of_process().process.files.call((True, str(pid)), FIND))

@@ -5,6 +5,8 @@ from __future__ import annotations
 import errno
 from _socket import SO_REUSEADDR
 
+from conclave.systems.programs import departures
+from conclave.systems.programs.machine.contested_port import is_contested, is_held_by, require_not_held
 from conclave.systems.programs.machine.endpoints import (
     ANY_HOST,
     LOOPBACK,
@@ -15,10 +17,12 @@ from conclave.systems.programs.machine.endpoints import (
     is_multicast,
     is_numeric,
 )
+from conclave.systems.programs.machine.hosts import can_meet_locally, node_named, own_host, shares_machine
 from conclave.systems.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
 from conclave.systems.programs.machine.socket_options import SO_REUSEPORT
 from conclave.systems.programs.machine.spinning import note_polling
 from conclave.systems.programs.machine.volume import os_error
+from conclave.systems.programs.world import Machines
 
 _EPHEMERAL = 61_000
 _PORTS_EACH = 200
@@ -40,11 +44,14 @@ class Ports:
         me = self._machine.process.me
         if endpoint.address is not None:
             raise os_error(errno.EINVAL)
+        if self._machine.world.machines is Machines.SEVERAL and node_named(self._machine, host) not in (None, me):
+            raise os_error(errno.EADDRNOTAVAIL)
         self.require_free(endpoint, host, port)
         if port and endpoint.protocol == "tcp":
             self._require_not_lingering(endpoint, port)
         if port and self.member_with(port) != me:
             self._machine.world.bind(endpoint.protocol, port, me, host)
+        require_not_held(self._machine, endpoint, host, port)
 
         port = port or lowest_free(map(port_of, self.bound), _EPHEMERAL + _PORTS_EACH * me)
         endpoint.address = (host, port)
@@ -60,6 +67,10 @@ class Ports:
             shares_address = _both(endpoint, other, SO_REUSEADDR) and not other.is_listening
             if other is not endpoint and overlaps and not shares_address and not _both(endpoint, other, SO_REUSEPORT):
                 raise os_error(errno.EADDRINUSE)
+
+    def holds_contested(self) -> bool:
+        exclusive = (one for one in self.bound if is_contested(self._machine, one.protocol, port_of(one)))
+        return not all(map(_allows_reuse, exclusive))
 
     def release(self, endpoint: Endpoint) -> None:
         self.bound = [other for other in self.bound if other is not endpoint]
@@ -95,9 +106,9 @@ class Ports:
             assert endpoint.address is not None
             bound = endpoint.address[0]
             is_for_many = any(is_broadcast(one) or is_multicast(one) for one in (host, bound))
-            # A name may stand for any address of this process.
+            # A name may stand for any address of this process, except for those of loopback.
             is_named = not is_for_many and not (is_numeric(host) and is_numeric(bound))
-            if bound in (host, ANY_HOST) or is_named:
+            if bound in (host, ANY_HOST) or (is_named and not _are_apart(host, bound)):
                 found.append(endpoint)
         return sorted(found, key=lambda one: one.address != (host, port))
 
@@ -119,23 +130,61 @@ class Ports:
 
     def owners(self, protocol: str, host: str, port: int) -> list[int]:
         """Return the process at an address; for a broadcast, all that bind the port."""
-        binders = self._machine.world.binders(protocol, port)
-        if not binders:
-            member = self.member_with(port)
-            return [] if member is None else [member]
-        if is_broadcast(host) or is_multicast(host):
-            return list(dict.fromkeys(member for member, _ in binders))
+        machine = self._machine
+        binders = machine.world.binders(protocol, port)
+        if not binders and (member := self.member_with(port)) is not None:
+            binders = [(member, ANY_HOST)]
+        if machine.world.machines is Machines.SEVERAL:
+            binders = [(member, bound) for member, bound in binders if self._may_have(member, host)]
 
+        if is_broadcast(host) or is_multicast(host):
+            owners = list(dict.fromkeys(member for member, _ in binders))
+        else:
+            owners = self._addressed(binders, protocol, host, port)
+
+        bound = [bound for member, bound in binders if member in owners]
+        if bound and all(_are_apart(host, one) for one in bound):
+            remedy = 'bind "" to take calls at all addresses'
+            machine.world.notes.add(f"a socket that is bound to {bound[0]} gets nothing for {host}; {remedy}")
+            return []
+        return [member for member in owners if not is_loopback(host) or self._may_have(member, host)]
+
+    def _may_have(self, member: int, host: str) -> bool:
+        """Return whether an address can be on the machine of a process."""
+        process = self._machine.process
+        if member >= process.config.n:
+            return True
+        if is_loopback(host):
+            return member == process.me or process.me >= process.config.n or can_meet_locally(self._machine)
+        return node_named(self._machine, host) in (None, member) or self._machine.world.has_one_machine
+
+    def _addressed(self, binders: list[tuple[int, str]], protocol: str, host: str, port: int) -> list[int]:
+        machine = self._machine
         named = [member for member, bound in binders if host in (bound, f"node{member}")]
         anywhere = [member for member, bound in binders if bound == ANY_HOST or not is_numeric(host)]
+        if is_contested(machine, protocol, port):
+            if self.sockets_at(protocol, host, port):
+                return [machine.process.me]
+            return [peer for peer in (*named, *anywhere) if peer != machine.process.me and is_held_by(machine, peer)][
+                :1
+            ]
+
         owners = list(dict.fromkeys(named or anywhere))
-        hosts = [f"node{member}" for member in range(self._machine.process.config.n)]
-        if len(owners) > 1 and not named and host in hosts:  # it has not bound the port so far
-            return [hosts.index(host)]
+        if len(owners) > 1 and not named and (node := node_named(machine, host)) is not None:
+            return [node]  # it has not bound the port so far
         if len(owners) > 1:
-            remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
+            remedy = "give each process its own port or address, call the hosts node0, node1, ..., or see machines="
             refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
+        if owners and not is_loopback(host) and not self._may_have(owners[0], host):
+            machine.world.assumptions.add(departures.FOUND_BY_PORT)
         return owners
+
+    def require_route(self, endpoint: Endpoint, target: str) -> None:
+        """Nothing leaves a machine with an address of loopback as its source."""
+        machine = self._machine
+        is_local = endpoint.address is not None and is_loopback(endpoint.address[0])
+        if is_local and node_named(machine, target) not in (None, machine.process.me) and not can_meet_locally(machine):
+            raise os_error(errno.EINVAL)
 
     def source_host(self, endpoint: Endpoint, target: str) -> str:
         """Return the address that the peer at ``target`` sees of a socket."""
@@ -145,8 +194,8 @@ class Ports:
         if is_loopback(target):
             return LOOPBACK
         if target.removeprefix("node").isdigit():
-            return f"node{self._machine.process.me}"
-        return next((host for host in own if not is_loopback(host)), LOOPBACK)
+            return target if shares_machine(self._machine) else own_host(self._machine)
+        return next((host for host in own if not is_loopback(host)), own_host(self._machine))
 
     def client_address(self, endpoint: Endpoint, target: str, number: int) -> Address:
         assigned = _EPHEMERAL + _PORTS_EACH * self._machine.process.me + _PORTS_EACH // 2 + number
@@ -159,6 +208,10 @@ def port_of(endpoint: Endpoint) -> int:
 
 def _is_unicast(host: str) -> bool:
     return host != ANY_HOST and not is_broadcast(host) and not is_multicast(host)
+
+
+def _are_apart(host: str, bound: str) -> bool:
+    return bound != ANY_HOST and is_loopback(host) != is_loopback(bound)
 
 
 def _both(one: Endpoint, other: Endpoint, option: int) -> bool:

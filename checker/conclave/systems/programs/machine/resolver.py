@@ -1,20 +1,23 @@
-"""Names and addresses. Each process is the host ``node0``, ``node1``, ..., and any other name stands for itself."""
+"""The resolver, and the forms in which a program gives and gets addresses. Every name has one: see ``hosts.py``."""
 
 from __future__ import annotations
 
 import _socket
 import operator
+import os
 import re
 from typing import Any
 
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
-from conclave.systems.programs.machine.scheduler import Machine, of_process, refuse
+from conclave.systems.programs.machine.hosts import host_name, named, numeric
+from conclave.systems.programs.machine.scheduler import Machine, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
 _NUMBERS = re.compile(r"[\d.]+|.*[^\w.<>-].*")
 """What cannot be the name of a host, and so has to be an address."""
+_MAPPED = "::ffff:"
 _PORTS = range(1 << 16)
 
 
@@ -26,9 +29,16 @@ def host_of(name: Any) -> str:
         raise TypeError("host name must not contain null character")
     if _NUMBERS.fullmatch(text) and not _is_address(text):
         raise _not_found()
-    if text not in _ALIASES and not is_numeric(text) and Machine.current is not None:
-        Machine.current.world.assumptions.add(departures.HOST_NAMES)
-    return _ALIASES.get(text, text)
+    if ":" in text:
+        _assume(departures.ONE_FAMILY)
+    elif text not in _ALIASES and not is_numeric(text):
+        _assume(departures.HOST_NAMES)
+    return _ALIASES.get(text) or named(text.removeprefix(_MAPPED) if "." in text else text)
+
+
+def _assume(line: str) -> None:
+    if Machine.current is not None:
+        Machine.current.world.assumptions.add(line)
 
 
 def _is_address(text: str) -> bool:
@@ -49,6 +59,8 @@ def address_of(given: Any, family: int, call: str) -> Address:
         raise TypeError(f"{call}(): {name} address must be tuple, not {type(given).__name__}")
     if len(given) not in lengths:
         raise TypeError(f"{name} address must be a pair (host, port)")
+    if family == _socket.AF_INET6 and call != "getnameinfo":
+        _assume(departures.ONE_FAMILY)
     host = host_of(given[0])
     port = operator.index(given[1])
     if port not in _PORTS:
@@ -58,10 +70,13 @@ def address_of(given: Any, family: int, call: str) -> Address:
 
 def shown_address(address: Address | None, family: int) -> Any:
     """Return an address in the form of its family."""
-    if address is None or family != _socket.AF_INET6:
-        return address
-    host, port = address
-    return {ANY_HOST: "::", LOOPBACK: "::1"}.get(host, host), port, 0, 0
+    if address is None:
+        return None
+    host = numeric(address[0])
+    if family != _socket.AF_INET6:
+        return host, address[1]
+    mapped = host if ":" in host else _MAPPED + host
+    return {ANY_HOST: "::", LOOPBACK: "::1"}.get(host, mapped), address[1], 0, 0
 
 
 def _not_found() -> OSError:
@@ -73,14 +88,14 @@ def _getaddrinfo(host: Any, port: Any, family: int = 0, type: int = 0, proto: in
         raise _not_found()
     if host is None:
         host = "" if flags & _socket.AI_PASSIVE else LOOPBACK
-    is_literal = is_numeric(host_of(host)) and host not in ("localhost", b"localhost")
-    if flags & _socket.AI_NUMERICHOST and not is_literal:
+    found = host_of(host)
+    if flags & _socket.AI_NUMERICHOST and host and not _is_address(os.fsdecode(host)):
         raise _not_found()
     if isinstance(port, str | bytes) and port and not port.isdigit():
         refuse(f"the program looks up the service {port!r}, which is not virtual", "give the number of the port")
 
     family = _socket.AF_INET6 if family == _socket.AF_INET6 else _socket.AF_INET
-    address = shown_address((host_of(host), int(port or 0) % len(_PORTS)), family)
+    address = shown_address((found, int(port or 0) % len(_PORTS)), family)
     name = host if flags & _socket.AI_CANONNAME else ""
     kinds = [(kind, number) for kind, number in _PROTOCOLS.items() if type in (0, kind) and proto in (0, number)]
     return [(family, kind, number, name, address) for kind, number in kinds]
@@ -95,20 +110,20 @@ def _getnameinfo(address: Any, flags: int, /) -> tuple[str, str]:
     if not isinstance(address, tuple):
         raise TypeError("getnameinfo() argument 1 must be a tuple")
     host, port = address_of(address, _socket.AF_INET6, "getnameinfo")
-    if not is_numeric(host) and not re.fullmatch(r"node\d+", host):  # peers see such names as addresses
+    if not _is_address(os.fsdecode(address[0])):
         raise _not_found()
     return address[0] if flags & _socket.NI_NUMERICHOST else _name_of(host), str(port)
 
 
 def _host_entry(host: Any) -> tuple[str, list[str], list[str]]:
-    return _name_of(host_of(host)), [], [host_of(host)]
+    return _name_of(host_of(host)), [], [numeric(host_of(host))]
 
 
 RESOLVER: dict[str, Any] = {
     "getaddrinfo": _getaddrinfo,
     "gethostbyaddr": _host_entry,
-    "gethostbyname": host_of,
+    "gethostbyname": lambda name: numeric(host_of(name)),
     "gethostbyname_ex": _host_entry,
-    "gethostname": lambda: f"node{of_process().process.me}",
+    "gethostname": host_name,
     "getnameinfo": _getnameinfo,
 }

@@ -472,7 +472,8 @@ def caught(held: list[Any], depth: int) -> None:
     error = sys.exception()
     held[depth:] = [error]
     if error is not None and Machine.current is not None:
-        if not isinstance(error, SystemExit):  # a report names the line of an exit
+        # A report names the line of an exit, and only its traceback tells a program's interrupt from the user's.
+        if not isinstance(error, SystemExit | KeyboardInterrupt):
             Machine.current.caught.append(error)
         Machine.current.is_quiet = False
         notice_exception()

@@ -15,9 +15,11 @@ import sys
 from collections.abc import Iterable
 from typing import Any
 
+from conclave.systems.programs.machine.contested_port import require_not_held
 from conclave.systems.programs.machine.descriptors import as_bytes
 from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
 from conclave.systems.programs.machine.finalizers import track
+from conclave.systems.programs.machine.hosts import note_identity, own_host
 from conclave.systems.programs.machine.network import Network, require_permission
 from conclave.systems.programs.machine.ports import port_of
 from conclave.systems.programs.machine.resolver import RESOLVER, address_of, shown_address
@@ -25,6 +27,7 @@ from conclave.systems.programs.machine.scheduler import (
     Machine,
     current,
     is_alive,
+    is_own_code,
     is_suspendable,
     may_preempt,
     of_process,
@@ -185,6 +188,8 @@ class Socket:
         host, port = endpoint.address or (ANY_HOST, 0)
         if endpoint.remote is not None:
             host = _network().ports.source_host(endpoint, endpoint.remote[0])
+            if host == own_host(current()) and is_own_code(sys._getframe()):
+                note_identity(current())
         return shown_address((host, port), self._family)
 
     def getpeername(self) -> Any:
@@ -211,6 +216,7 @@ class Socket:
             _network().ports.bind(endpoint, ANY_HOST, 0)
         elif not endpoint.is_listening:
             _network().ports.require_free(endpoint, *endpoint.address)
+            require_not_held(current(), endpoint, *endpoint.address)
         endpoint.is_listening = True
 
     def _accept(self) -> tuple[int, Any]:

@@ -1,13 +1,15 @@
-"""Fields of replies that cost too much to model for every program. A program that names one is taken to read it."""
+"""Fields and constants that cost too much to follow in every program. A program that names one is taken to read it."""
 
 import re
 from pathlib import Path
 
 CREATION_TIME = "names the time of creation"
+ZONE = "names the time zone"
 STATISTIC = "names the statistic "
-"""Features of the world. The second is followed by the name of a field of Redis's ``INFO``."""
+"""Features of the world. The last is followed by the name of a field of Redis's ``INFO``."""
 
 _CREATION_TIME = re.compile(rb"creationTimestamp|creation_timestamp")
+_ZONE = re.compile(rb"\b(time\.|from time import .*)(timezone|altzone|daylight|tzname)\b")
 _STATISTIC = re.compile(
     rb"""(?:\[|get\()["'](run_id|process_id|server_time_usec|\w+_clients|expired_keys|db\d+"""
     rb"""|(?:uptime_in|used_memory|used_cpu|master_repl|rdb|keyspace|total_co|instantaneous)\w*)["']"""
@@ -20,4 +22,6 @@ def mentions_in(file: str) -> list[str]:
     features = [STATISTIC + name.decode() for name in _STATISTIC.findall(source)] if b"info" in source.lower() else []
     if _CREATION_TIME.search(source):
         features.append(CREATION_TIME)
+    if _ZONE.search(source):
+        features.append(ZONE)
     return features

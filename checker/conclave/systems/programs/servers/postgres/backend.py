@@ -35,7 +35,7 @@ from conclave.systems.programs.servers.postgres.execution import Execution, plai
 from conclave.systems.programs.servers.postgres.plans import Plan, plan_of
 from conclave.systems.programs.servers.postgres.schemas import is_index, schema_of
 from conclave.systems.programs.servers.postgres.syntax import parse, split
-from conclave.systems.programs.servers.postgres.values import KINDS, OIDS, convert, to_text
+from conclave.systems.programs.servers.postgres.values import KINDS, OIDS, convert, scaled, to_text
 from conclave.systems.programs.servers.server import Connection
 
 _PLANNED = ("SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt")
@@ -537,15 +537,20 @@ class Backend:
 
     def _finish(self, connection: Connection, job: Job, tag: str) -> None:
         columns = self._columns(connection, job)
+        plan = self._plan(connection, job)
+        scales = {k: output.term.scale for k, output in enumerate(plan.outputs or ())} if plan else {}
         for row in job.results if columns is not None else ():
-            cells = zip(row, columns or (), wire.formats(job.formats, len(row)), strict=True)
-            data = [self._encoded(plain(value), kind, form) for value, (_, kind), form in cells]
+            cells = enumerate(zip(row, columns or (), wire.formats(job.formats, len(row)), strict=True))
+            data = [self._encoded(plain(value), kind, scales.get(k), form) for k, (value, (_, kind), form) in cells]
             self._send(connection, b"D", wire.values(data))
         self._send(connection, b"C", tag.encode() + b"\0")
 
-    def _encoded(self, value: Any, kind: str, is_binary: int) -> bytes | None:
+    def _encoded(self, value: Any, kind: str, scale: int | None, is_binary: int) -> bytes | None:
         if value is None:
             return None
+        self._evaluator.has_numeric |= kind == "numeric"
+        if scale is not None and not is_binary:
+            return scaled(value, scale).encode()
         return binary.encoded(self._clock, value, kind) if is_binary else to_text(self._clock, value, kind).encode()
 
     def _wait(self, connection: Connection, session: Session, job: Job, wait: Wait) -> None:

@@ -16,7 +16,7 @@ class Evaluator:
         self.session_functions: dict[str, Callable[..., Any]] = {}
         """What ``in_session(name, ...)`` calls. The statement that is executed provides them."""
         self.has_numeric = False
-        """Whether an expression has computed or converted a ``numeric``."""
+        """Whether an expression has computed, converted or returned a ``numeric``."""
         self._clock = clock
         self._error: Exception | None = None
         self._sqlite: sqlite3.Connection | None = None
@@ -25,7 +25,7 @@ class Evaluator:
         if self._sqlite is None:
             self._sqlite = self._connect()
         self._error = None
-        self.has_numeric |= "'numeric'" in expression
+        self.has_numeric |= "'numeric'" in expression or "scaled(" in expression
         try:
             return self._sqlite.execute(f"SELECT {expression}", names).fetchone()[0]
         except sqlite3.Error:

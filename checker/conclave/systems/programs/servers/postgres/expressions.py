@@ -10,6 +10,7 @@ translation raises ``Unsupported``.
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from decimal import Decimal
 from typing import NamedTuple
 
 from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
@@ -80,7 +81,7 @@ _FUNCTIONS = {
 class Term(NamedTuple):
     """An expression for SQLite, with its type in PostgreSQL.
 
-    ``scale`` is the number of digits after the point, if the type of a ``numeric`` declares it.
+    ``scale`` is the number of digits after the point, if all values of a ``numeric`` have the same.
     """
 
     sql: str
@@ -90,6 +91,12 @@ class Term(NamedTuple):
 
 def scale_of(kind: str, modifiers: tuple[int, ...]) -> int | None:
     return max((*modifiers, 0)[1], 0) if kind == "numeric" and modifiers else None
+
+
+def _scale_after(operator: str, left: Term, right: Term) -> int | None:
+    if left.scale is None or right.scale is None or operator == "/":  # that of a quotient depends on the values
+        return None
+    return left.scale + right.scale if operator == "*" else max(left.scale, right.scale)
 
 
 @dataclass
@@ -186,7 +193,8 @@ class Translator:
             raise Unsupported(f"a value of type {term.kind} in the place of {kind}")
         if kind in TEXTS and term.scale is not None:
             return Term(f"scaled({term.sql}, {term.scale})", kind)
-        return Term(f"convert({term.sql}, '{term.kind}', '{kind}')", kind)
+        scale = 0 if kind == "numeric" and term.kind in INTEGERS else None
+        return Term(f"convert({term.sql}, '{term.kind}', '{kind}')", kind, scale)
 
     def _unified(self, terms: Sequence[Term]) -> list[Term]:
         kinds = [term.kind for term in terms if term.kind != "unknown"] or ["text"]
@@ -208,7 +216,9 @@ class Translator:
         if not re.fullmatch(r"-?[\d.]+(e[+-]?\d+)?", value.lower()):
             raise Unsupported(f"the number {value}")
         is_integer = value.lstrip("-").isdigit() and -(2**63) <= int(value) < 2**63
-        return Term(f"({value})", "int8" if is_integer else "numeric")
+        if is_integer:
+            return Term(f"({value})", "int8")
+        return Term(f"({value})", "numeric", max(-int(Decimal(value).as_tuple().exponent), 0))
 
     def _on_ParamRef(self, fields: Node) -> Term:
         number = fields.get("number", 0)
@@ -315,7 +325,8 @@ class Translator:
             if term.kind == "unknown":
                 raise SqlError("42725", f"function {name}(unknown, unknown) is not unique")
             whole = f"exact({term.sql})" if term.kind == "interval" else f"dated({self.cast(term, 'timestamptz').sql})"
-            return Term(f"({whole} / 1e6)", "numeric" if name == "extract" else "float8")
+            seconds = f"({whole} / 1e6)"
+            return Term(seconds, "numeric", 6) if name == "extract" else Term(seconds, "float8")
         return self._call(name, arguments)
 
     def _call(self, name: str, arguments: Sequence[Node]) -> Term:
@@ -346,7 +357,7 @@ class Translator:
         if term.kind not in (NUMBERS if name == "abs" else ("numeric",)):
             term = self.cast(term, "float8")
         sql = self.cast(term, "int8", "explicit").sql if name == "round" else f"{name}({term.sql})"
-        return Term(f"convert({sql}, '{term.kind}', '{term.kind}')", term.kind)
+        return Term(f"convert({sql}, '{term.kind}', '{term.kind}')", term.kind, term.scale if name == "abs" else None)
 
     def _concat(self, arguments: Sequence[Node]) -> Term:
         terms = [self.of_any_type(node) for node in arguments]
@@ -471,5 +482,5 @@ class Translator:
             sql = f"{left.sql} {operator} {operand}"
             if kind == "numeric":
                 sql = f"decimal('{operator}', {left.sql}, {operand})"
-            return Term(f"convert({sql}, '{kind}', '{kind}')", kind)
+            return Term(f"convert({sql}, '{kind}', '{kind}')", kind, _scale_after(operator, left, right))
         raise Unsupported(f"the operator {operator} on {kind}")

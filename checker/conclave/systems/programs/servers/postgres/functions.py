@@ -10,7 +10,7 @@ from operator import add, mul, sub, truediv
 from typing import Any
 
 from conclave.systems.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.systems.programs.servers.postgres.values import as_numeric, fitted, signed
+from conclave.systems.programs.servers.postgres.values import as_numeric, fitted, scaled, signed
 
 
 def _hash(text: str, seed: int) -> int:
@@ -90,7 +90,7 @@ FUNCTIONS: dict[str, Callable[..., Any]] = {
     "is_like": _is_like,
     "md5": lambda text: hashlib.md5(text.encode(), usedforsecurity=False).hexdigest(),
     "prefix": lambda text, count: text[:count],
-    "scaled": lambda value, scale: f"{Decimal(repr(value)):.{scale}f}",
+    "scaled": scaled,
     "substring": _substring,
     "to_regtype": _to_regtype,
 }

@@ -158,7 +158,7 @@ class _Planner:
             return Term(sql, "bool")
         if not query.outputs or len(query.outputs) > 1:
             raise SqlError("42601", "subquery must return only one column")
-        return Term(sql, query.outputs[0].term.kind)
+        return query.outputs[0].term._replace(sql=sql)
 
     def select(self, fields: Node, is_source: bool = False) -> Plan:
         """The source of an INSERT leaves the types of literals and parameters to the columns."""

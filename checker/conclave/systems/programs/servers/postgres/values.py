@@ -127,6 +127,10 @@ def as_numeric(number: Decimal) -> float:
     return int(number) if is_long else float(number)
 
 
+def scaled(number: float, scale: int) -> str:
+    return f"{Decimal(repr(number or 0)):.{scale}f}"  # a numeric has no negative zero
+
+
 def signed(number: int, bits: int) -> int:
     half = 1 << bits - 1
     return (number + half) % (2 * half) - half
