@@ -238,7 +238,7 @@ def test_a_program_that_uses_none_of_this_gets_no_note(tmp_path):
     main = """
     import asyncio, http.server, logging
     logging.basicConfig(format="%(asctime)s"); logging.warning(platform.system())
-    print(socket.gethostname(), time.ctime())
+    print(time.ctime())
     http.server.HTTPServer(("", 7000 + self.me), None).server_close()
     asyncio.run(asyncio.sleep(1))
     """

@@ -36,7 +36,7 @@ from conclave.systems.actors.audit import HiddenStateAudit
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
-from conclave.systems.actors.growth import growth_in_search, probe_growth
+from conclave.systems.actors.growth import probe_growth, probe_rare_growth
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.predicates import always_none_error
 from conclave.systems.actors.replay import confirm
@@ -241,7 +241,7 @@ def explain_growth(result: Run) -> Run:
     is_finite = result.figures is not None and result.figures.complete
     if not causes or is_finite:
         return result
-    growth = probe_growth(numbering.behavior) or growth_in_search(numbering.behavior)
+    growth = probe_growth(numbering.behavior) or probe_rare_growth(numbering.behavior)
     if not growth:
         return result
 

@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from functools import partial
 from itertools import accumulate
@@ -18,6 +18,7 @@ from conclave.systems.actors.sandbox import Retuned, capture_output
 from conclave.systems.actors.walks import random_walk
 
 _PROBE_WORK = 300_000
+_TIED_STEPS = 400
 _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
 _ENDLESS_RECORDS = 16
@@ -27,27 +28,44 @@ _SAMPLE = 60
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
-    if is_endless and not any(describe_growth(searched, local, False) for local in _deepest(searched)):
+    if is_endless and not _growth_in(searched):
         return ""  # this is far cheaper than the runs
+    return _growth_in_walks(searched, map(Random, range(12)), 3000, is_endless)
 
+
+class _FirstOptions(Random):
+    """With this, all actors of a run draw alike, and timers expire before messages arrive."""
+
+    def choice(self, options: Any) -> Any:
+        return options[0]
+
+    def choices(self, population: Any, *weights: Any, **keywords: Any) -> list[Any]:
+        return [population[0]]
+
+
+def probe_rare_growth(searched: Behavior) -> str:
+    """Say what keeps growing in the longest histories of a search, or in a run full of ties; or return "".
+
+    Random runs miss a number that grows only as long as chance is against them, as a term does with split votes.
+    """
+    return _growth_in(searched.renewed()) or _growth_in_walks(searched, [_FirstOptions(0)], _TIED_STEPS)
+
+
+def _growth_in_walks(searched: Behavior, randoms: Iterable[Random], length: int, is_endless: bool = False) -> str:
     behavior = searched.anew()  # long histories would count against the search's limits
-    steps = (step for seed in range(12) for step in random_walk(behavior, behavior.unstarted, Random(seed)).steps(3000))
+    steps = (step for random in randoms for step in random_walk(behavior, behavior.unstarted, random).steps(length))
     try:
         for _ in steps:
             if behavior.work > _PROBE_WORK:
                 break
     except Retuned:
         return ""
+    return _growth_in(behavior, is_endless)
+
+
+def _growth_in(behavior: Behavior, is_endless: bool = False) -> str:
     growths = (describe_growth(behavior, local, False, is_endless) for local in _deepest(behavior))
     return next(filter(None, growths), "")
-
-
-def growth_in_search(searched: Behavior) -> str:
-    """Say what has kept growing in the longest histories of a search, or return "".
-
-    Random runs miss a number that grows only as long as chance is against them, as a term does with split votes.
-    """
-    return next(filter(None, (describe_growth(searched, local, False) for local in _deepest(searched))), "")
 
 
 def _deepest(behavior: Behavior) -> list[LocalState]:

@@ -37,8 +37,8 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
     model.load(before)
     payload = given.get("message", given.get("timer", 0))
     way = given.get("way", 0) + model._tables.ways * given.get("draw", 0)
-    me = step.arguments[0].value
-    sender = given.get("sender", me) if step_kind.kind is EventKind.MESSAGE else 0
+    me: int = step.arguments[0].value
+    sender: int = given.get("sender", me) if step_kind.kind is EventKind.MESSAGE else 0
     key = model._key(me, step_kind, payload, sender, way)
     local, outcome = model._tables.outcome(key)
     return None if outcome is None else (local, outcome)

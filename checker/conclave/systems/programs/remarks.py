@@ -10,7 +10,6 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine.hosts import PLACED
 from conclave.systems.programs.machine.scheduler import is_users
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
@@ -28,7 +27,6 @@ _FEWEST_TICKS = 10
 _LEAST_GAIN = 5
 _KNOWS_EXITS = 4
 """The first version of the machine that knows of locks, exits and pids."""
-_KNOWS_HOSTS = 6
 
 
 def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
@@ -79,15 +77,11 @@ def describe_leaderless(world: World) -> str:
 
 
 def corrections_since(machine_version: int, model: ProgramSystem) -> dict[str, str]:
-    world = model._constants.world
-    reasons: dict[str, str] = {}
-    if machine_version < _KNOWS_HOSTS and (PLACED in world.features or departures.HOST_NAMES in world.assumptions):
-        names = NO_MODEL_ERROR.name, "uniqueness", "validity", *ABOUT_FOLLOWERS
-        reasons |= dict.fromkeys(names, "addresses are numeric, and each machine has one name and one loopback")
     if machine_version >= _KNOWS_EXITS:
-        return reasons
-
+        return {}
     ended = [local for local in model._tables.numbering.states if local.machine.exit_status is not None]
+
+    reasons = {}
     if any(local.machine.exit_status for local in ended):
         reasons[NO_MODEL_ERROR.name] = "an exit is no error"
     if ended:
