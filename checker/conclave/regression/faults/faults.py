@@ -64,6 +64,8 @@ NO_FURTHER_FAULT = Fault("no further fault", {})
 GENERAL = (
     Fault("crash", {"crashes": 1}),
     Fault("crash and restart", {"crashes": 1, "restarts": 1}),
+    Fault("SIGTERM", {"sigterms": 1}),
+    Fault("SIGTERM and restart", {"sigterms": 1, "restarts": 1}),
     Fault("pause", {"pauses": 1}),
     Fault("lost message", {"losses": 1}),
     Fault("partition", {"partitions": 1}),

@@ -31,7 +31,6 @@ from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, comm
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.simulation_options import BRIEF_RUNS
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
@@ -41,8 +40,6 @@ from conclave.semantics.traces.trace_text import format_length
 
 Renderer = Callable[[Run], Any]
 
-LEAST_RUNS = 200
-"""The live runs that each open row of a program gets before its search takes much time."""
 _ENDLESS = 10**9
 """A number of live runs that is never reached."""
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
@@ -106,7 +103,7 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
-    runs, brief, swept, outage: see ``Progress``.
+    swept, outage: see ``Progress``.
     is_last: whether its process ends.
     """
 
@@ -118,8 +115,6 @@ class Report:
     swept: str | None = None
     outage: Outage | None = None
     is_last: bool = False
-    runs: int = 0
-    brief: str = ""
 
 
 RECORD = "record"
@@ -151,7 +146,6 @@ class RowCheck:
         self._reported_at = 0.0
         self._covered = ""
         self._runs = 0
-        self._is_swept = False
         self._found: dict[str, Verdict] = {}
         self._partial_results: list[Run] = []
         self._has_news = False
@@ -174,7 +168,6 @@ class RowCheck:
         options: dict[str, Any] = {}
         if self._engine == SIMULATE:
             options["runs"] = _ENDLESS
-            options[BRIEF_RUNS.name] = LEAST_RUNS
         elif question.records:
             options["exhaustive"] = True
 
@@ -224,8 +217,7 @@ class RowCheck:
     def _on_progress(self, progress: Progress) -> None:
         if progress.runs:
             self._runs = progress.runs
-            self._is_swept = progress.swept is not None
-            self._covered = plural(progress.runs, "random run")
+            self._covered = f"{plural(progress.runs, 'random run')} of {plural(progress.transitions, 'step')} in all"
         elif progress.states and not progress.has_all_states:
             self._covered = plural(progress.states, "state")
 
@@ -235,8 +227,7 @@ class RowCheck:
         if has_row or now - self._reported_at >= POLL_SECONDS:
             row = self._row_so_far() if has_row else None
             idle = Advisor.of(self._request.model).idle_faults()
-            report = Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage, runs=progress.runs)
-            self._channel.send(replace(report, brief=progress.brief))
+            self._channel.send(Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage))
             self._reported_at = now
 
     def _row_so_far(self) -> FaultRow:
@@ -294,8 +285,7 @@ class RowCheck:
     def _violation(self, verdict: Verdict, is_first: bool) -> Violation:
         options = () if self._engine == AUTO else ("--engine", self._engine)
         if self._engine == SIMULATE:  # with other properties, the runs would differ
-            brief = (BRIEF_RUNS.flag, str(LEAST_RUNS)) if self._is_swept else ()
-            command = self._question.command(self._fault, *options, "--runs", str(self._runs), *brief)
+            command = self._question.command(self._fault, *options, "--runs", str(self._runs))
         else:
             command = self._question.command(self._fault, *options, only="" if is_first else verdict.property)
 

@@ -61,6 +61,13 @@ def _weakest(proofs: Sequence[Verdict]) -> Verdict:
     return replace(weakest, extent=replace(weakest.extent, limits=(*limits, *timing)))
 
 
+def _listed(names: Sequence[str]) -> str:
+    if len(names) <= _MAX_NAMED:
+        return ", ".join(names)
+    named = [name for name in names if name in _HEADLINES and name != "agreement"] or names[: _MAX_NAMED - 1]
+    return f"{', '.join(named)} and {len(names) - len(named)} more"
+
+
 def command_line(subcommand: str, model: str, parameters: Mapping[str, str], *options: str) -> str:
     assignments = (f"{name}={value}" for name, value in parameters.items())
     return shlex.join(["conclave", subcommand, model, *assignments, *options])
@@ -145,11 +152,7 @@ class FaultRow:
     @property
     def checked_text(self) -> str:
         """The properties that were checked, in few words: "uniqueness, termination, recovery and 4 more"."""
-        names = self.checked or [NO_MODEL_ERROR.name]
-        if len(names) <= _MAX_NAMED:
-            return ", ".join(names)
-        named = [name for name in names if name in _HEADLINES and name != "agreement"] or names[: _MAX_NAMED - 1]
-        return f"{', '.join(named)} and {len(names) - len(named)} more"
+        return _listed(self.checked or [NO_MODEL_ERROR.name])
 
     @property
     def violated(self) -> dict[str, Violation]:
@@ -167,6 +170,9 @@ class FaultRow:
             unused = f"; never enabled: {', '.join(self.never_enabled)}" if self.never_enabled else ""
             idle = f"; no effect on the model: {self.why_idle}" if self.why_idle else ""
             return f"holds{self.caveat}{unused}{idle} (checked: {self.checked_text})"
+        holding = f"{_listed(self.holding)} {'holds' if len(self.holding) == 1 else 'hold'}{self.caveat}"
+        if self.holding and not self.violations:
+            return f"{holding}; {_listed(self.undecided) or 'the rest'} {self.outcome.value}: {self.reason}"
         if not self.violations:
             return f"{self.outcome.value}: {self.reason}"
 
@@ -174,7 +180,10 @@ class FaultRow:
         parts = [first.text, *(violation.short_text for violation in others)]
         if more := len(self.violations) - len(parts):
             parts.append(f"and {more} more")
-        return ", ".join(parts) + (f"; {len(self.undecided)} undecided" if self.undecided else "")
+        text = ", ".join(parts)
+        if not self.undecided:
+            return text
+        return "; ".join([text, *([holding] if self.holding else []), f"{_listed(self.undecided)} undecided"])
 
 
 @dataclass(frozen=True)

@@ -39,7 +39,7 @@ _MIN_JOB_BYTES = 512 << 20
 _FIRST_ROW_SHARE = 4 * SWEEP_SHARE
 """The other rows of a program say little until the one without faults is decided."""
 _PROVING_PART = 0.3
-"""After this part of the time, the proofs of a program wait until each row has had its live runs."""
+"""After this part of the time, the proofs of a program wait until each row has had its sweep."""
 _FIRST_PROOF_PART = 0.25
 """The search without faults does not wait before it has had this part of the time."""
 _TIMING_SHARE = 0.25

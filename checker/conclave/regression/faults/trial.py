@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Task
 from conclave.regression.faults.faults import Fault
-from conclave.regression.faults.job import LEAST_RUNS, RECORD, Report
+from conclave.regression.faults.job import RECORD, Report
 from conclave.regression.faults.rows import FaultRow
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.outage import Outage
@@ -28,12 +28,11 @@ _DRAWING_SHARE = 0.25
 
 @dataclass(eq=False)
 class Job(Task):
-    """One engine on one row. ``covered`` and ``runs`` are those of its last report."""
+    """One engine on one row. ``covered`` is that of its last report."""
 
     engine: str = EXPLORER
     covered: str = ""
     is_over: bool = False
-    runs: int = 0
 
     def release(self) -> None:
         """Free its memory. With another turn, it begins again."""
@@ -53,7 +52,7 @@ class Trial:
     row: what is known so far, which is final once it ``is_shown``.
     parts: for a pair, its two faults.
     awaited: for a fault with the default timing, the rows that must not be violated. It gets a row only if it is.
-    no_effect, enabled, swept, brief, outage: see ``Report``.
+    no_effect, enabled, swept, outage: see ``Report``.
     losses: why jobs have ended without an answer.
     max_seconds: when the row is final, although some properties are undecided.
     """
@@ -67,7 +66,6 @@ class Trial:
     no_effect: str = ""
     enabled: frozenset[str] | None = None
     swept: str | None = None
-    brief: str = ""
     outage: Outage | None = None
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
@@ -106,8 +104,8 @@ class Trial:
         return self.jobs[-1]
 
     def is_urgent(self, job: Job) -> bool:
-        """Return whether the row needs a job for the least that it should say: a violation, or a sweep and its runs."""
-        return self.is_refuted or (job.engine == SIMULATE and (self.swept is None or job.runs < LEAST_RUNS))
+        """Return whether the row needs a job for the least that it should say: a violation, or a sweep."""
+        return self.is_refuted or (job.engine == SIMULATE and self.swept is None)
 
     def end(self) -> None:
         for job in self.jobs:
@@ -119,8 +117,6 @@ class Trial:
             job.expected_seconds = math.inf
             job.seconds = 0
         job.covered = report.covered or job.covered
-        job.runs = report.runs or job.runs
-        self.brief = report.brief or self.brief
         self.outage = report.outage or self.outage
         if report.swept is not None:
             self.swept = report.swept
@@ -163,12 +159,10 @@ class Trial:
 
         attempts = [f"{job.covered} ({max(job.seconds, 1):.0f} s)" for job in self.jobs if job.covered]
         if row.holding:
-            undecided = ", ".join(row.undecided)
-            reason = f"{stop} for {undecided} after {self.seconds:.0f} s; the other properties hold{row.caveat}"
+            reason = f"{stop} after {self.seconds:.0f} s"
         elif attempts:
             reason = f"no violation in {' and '.join(attempts)}"
             reason += f", with {self.swept}" if self.swept else ""
-            reason += f"; {self.brief}" if self.brief else ""
         else:
             reason = f"{stop} before anything was checked"
         if self.outage is not None and self.outage.is_stalled:

@@ -54,8 +54,6 @@ class Progress:
     swept: str | None = None
     """What the sweep of live runs has covered, once it has ended."""
     outage: Outage | None = None
-    brief: str = ""
-    """What the brief ones among the live runs have covered, if there are any."""
 
 
 ProgressCallback = Callable[[Progress], None]

@@ -509,7 +509,6 @@ def _report_progress(
         seconds=request.deadline.elapsed,
         violated=tuple(violated),
         runs=tally.runs,
-        brief=str(tally.brief),
         swept=tally.swept if tally.is_swept else None,
         outage=_outage_of(request, leaderless, tally),
         activity=f"live run {format_count(tally.runs + 1)}, {plural(tally.steps, 'step')}",

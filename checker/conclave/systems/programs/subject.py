@@ -43,7 +43,7 @@ from conclave.systems.actors.subject import (
     SubjectKind,
     describe_assumptions,
 )
-from conclave.systems.programs import leaderless
+from conclave.systems.programs import departures, leaderless
 from conclave.systems.programs.behavior import ProgramBehavior
 from conclave.systems.programs.binder import ProgramBinder
 from conclave.systems.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
@@ -303,7 +303,11 @@ class ProgramAdvisor(ActorAdvisor):
         return reasons
 
     def idle_faults(self) -> dict[str, str]:
-        return unnoticed_faults(self.model._constants.world, self.model.n)
+        constants = self.model._constants
+        reasons = unnoticed_faults(constants.world, self.model.n)
+        if not constants.has_sigterms and departures.NO_SIGTERM not in constants.world.assumptions:
+            reasons["sigterms"] = "no process has installed a handler, so it is like a crash"
+        return reasons
 
     def _idle_start_remedy(self) -> str:
         return "no process sends anything or waits for time; check that the script or main starts the election"
