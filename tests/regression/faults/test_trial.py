@@ -32,10 +32,25 @@ def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
     assert trial.has_answer and not trial.is_decided
 
 
-def test_live_runs_are_urgent_until_they_have_their_sweep_and_enough_runs():
+def test_live_runs_are_urgent_until_they_have_their_sweep():
     runs = Job("runs", engine=SIMULATE)
     trial = Trial(NO_FAULT, [runs, Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
-    reports = [Report(runs=300), Report(runs=199, swept="a pause"), Report(runs=200, swept="a pause")]
-    for report, is_urgent in zip(reports, [True, True, False], strict=True):
+    reports = [Report("300 runs"), Report("301 runs", swept="a pause")]
+    for report, is_urgent in zip(reports, [True, False], strict=True):
         trial.take(runs, report)
         assert trial.is_urgent(runs) == is_urgent and not trial.is_urgent(trial.search)
+
+
+@pytest.mark.parametrize("violations", [(), (Violation("validity", Outcome.VIOLATED, 9, "9 steps", "", ""),)])
+def test_a_row_that_is_not_fully_decided_names_what_is(violations):
+    outcome = Outcome.VIOLATED if violations else Outcome.UNKNOWN
+    row = FaultRow("pause", {}, {}, outcome, "", violations, ("uniqueness",), ("recovery",), " up to the horizon")
+    assert "uniqueness holds up to the horizon; recovery un" in row.result_text
+
+
+def test_a_row_names_what_grows_unless_its_search_gets_through():
+    trial = Trial(NO_FAULT, [Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    trial.take(trial.search, Report("9 states", growth="term keeps growing"))
+    assert trial.why_unknown("out of time").endswith("No proof: term keeps growing")
+    trial.take(trial.search, Report(row=replace(trial.row, undecided=("recovery",))))
+    assert "growing" not in trial.why_unknown("out of time")

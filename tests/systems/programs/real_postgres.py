@@ -18,6 +18,8 @@ def frame(code, body=b""):
     return code + struct.pack("!i", len(body) + 4) + body
 
 
+APPROXIMATE = (700, 701, 1700)
+"""The types whose values are compared as rounded numbers."""
 LOG_IN = frame(b"", struct.pack("!i", 3 << 16) + b"user\0postgres\0\0")
 
 
@@ -66,7 +68,7 @@ def _cells(body, columns):
         body = body[4 + max(size, 0) :]
         if text and oid == 1186:  # the model does not tell a day from 24 hours
             text = re.sub(r"(\d+) days? -?(\d+)", lambda part: str(24 * int(part[1]) + int(part[2])), text)
-        yield round(float(text), 9) if text and oid in (700, 701, 1700) else text
+        yield round(float(text), 9) if text and oid in APPROXIMATE else text
 
 
 def wait_until(condition):

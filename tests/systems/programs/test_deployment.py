@@ -1,13 +1,14 @@
 """Programs as they are deployed: stopped by SIGTERM, on one machine or on several, and in some time zone."""
 
 import datetime
+import math
 import socket
 import time
 from itertools import product
 
 import pytest
 
-from conclave import check
+from conclave import check, check_faults
 from conclave.systems.programs import departures
 from tests.random_cases import middle
 from tests.systems.programs.one_process import Cases, functions
@@ -93,6 +94,16 @@ def test_a_lock_of_the_kernel_passes_on(tmp_path, handler):
 def test_a_program_keeps_its_own_parameter(tmp_path, name):
     main = f"signal.signal(signal.SIGTERM, lambda *_: 1 / 0); assert self.{name} == 2; self.leader = 0; time.sleep(1)"
     assert outcome(checked(tmp_path, main, f"{name} = Param(2)")) == "holds"
+
+
+@pytest.mark.middle
+def test_the_table_of_faults_has_rows_for_a_program_with_a_handler(tmp_path):
+    main = LOCK.format(handler=EXITS, releases="os.path.exists('/var/lock/job')")
+    path = write_program(tmp_path, main, IMPORTS, f"claims = ('uniqueness',)\n{SHARED}")
+    others = dict.fromkeys(("crashes", "pauses", "delays", "late_starts", "drift"), 0)
+    table = check_faults(str(path), n=2, seconds=math.inf, **others)
+    assert table.survived == ["no fault", "SIGTERM"]
+    assert "uniqueness" in table.row("SIGTERM and restart").violated
 
 
 # Machines

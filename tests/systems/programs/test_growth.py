@@ -6,7 +6,9 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
-from conclave.systems.actors.growth import describe_growth
+from conclave.systems.actors.growth import describe_growth, probe_rare_growth
+from tests.random_cases import middle
+from tests.systems.programs.test_programs import behavior_of, write_program
 
 CHECK = """
 from conclave import KubernetesServer, Party, Program
@@ -78,3 +80,25 @@ def test_the_version_that_a_store_counts_is_not_named_by_its_field(tmp_path):
     behavior = Rebinder.of(find_model(str(tmp_path / "node.py"))(n=1)).for_search()._tables.behavior
     local = max((one for one in behavior.states.values() if one.me == 1), key=lambda one: one.depth)
     assert describe_growth(behavior, local, is_certain=False).startswith("a counter of KubernetesServer")
+
+
+TIES = """
+sock = socket.socket(type=socket.SOCK_DGRAM)
+sock.bind(("", 7000))
+self.ties = 0
+while True:
+    time.sleep(1)
+    mine = b"%d" % {draw}
+    sock.sendto(mine, (f"node{{1 - self.me}}", 7000))
+    if sock.recv(9) != mine:
+        break
+    self.ties = min(self.ties + 1, {most})
+"""
+
+
+@pytest.mark.parametrize("most", [10**6, middle(3)])
+@pytest.mark.parametrize("draw", ["random.randrange(4)", middle("random.uniform(1, 9)")])
+def test_a_number_that_grows_only_with_ties_is_named(tmp_path, draw, most):
+    path = write_program(tmp_path, TIES.format(draw=draw, most=most), "import random, socket")
+    advice = probe_rare_growth(behavior_of(path, n=2))
+    assert ("self.ties" in advice and "is_within" in advice) == (most > 3)

@@ -72,6 +72,15 @@ def test_a_setting_takes_the_numbers_and_units_of_postgresql(client, name):
     assert in_model(statements) == [client.ask(sql) for sql in statements]
 
 
+@pytest.mark.parametrize("form", ["SELECT @", "SELECT (SELECT abs(@))::text"])
+def test_a_numeric_has_the_digits_of_postgresql(client, monkeypatch, form):
+    monkeypatch.setattr("tests.systems.programs.real_postgres.APPROXIMATE", ())
+    numbers = ["extract(epoch FROM interval '1 min')", "1.50", "(-2)::numeric(5, 1)", "1e2", "0"]
+    terms = [*numbers, *map(" ".join, product(numbers, "+-*", numbers))]
+    statements = [form.replace("@", term) for term in terms]
+    assert in_model(statements) == [client.ask(sql) for sql in statements]
+
+
 def without_regard_to_types(random):
     def expand(part):
         return random.choice(OPERATIONS.split(";")) if random.random() < 0.3 else part[0]

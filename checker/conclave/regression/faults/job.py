@@ -42,6 +42,8 @@ Renderer = Callable[[Run], Any]
 
 _ENDLESS = 10**9
 """A number of live runs that is never reached."""
+_FIRST_DEPTH = 50
+"""At this depth of a search, and at each double of it, a job looks for a number that keeps growing."""
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
 
 
@@ -104,6 +106,7 @@ class Report:
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
     swept, outage: see ``Progress``.
+    growth: the number that keeps growing in its search, and how to bound it.
     is_last: whether its process ends.
     """
 
@@ -114,6 +117,7 @@ class Report:
     enabled: frozenset[str] | None = None
     swept: str | None = None
     outage: Outage | None = None
+    growth: str = ""
     is_last: bool = False
 
 
@@ -146,6 +150,7 @@ class RowCheck:
         self._reported_at = 0.0
         self._covered = ""
         self._runs = 0
+        self._next_depth = _FIRST_DEPTH
         self._found: dict[str, Verdict] = {}
         self._partial_results: list[Run] = []
         self._has_news = False
@@ -220,6 +225,9 @@ class RowCheck:
             self._covered = f"{plural(progress.runs, 'random run')} of {plural(progress.transitions, 'step')} in all"
         elif progress.states and not progress.has_all_states:
             self._covered = plural(progress.states, "state")
+            if progress.depth >= self._next_depth:
+                self._next_depth = 2 * progress.depth
+                self._channel.send(Report(growth=progress.describe_growth()))
 
         # A search that ends in its first turn sends only its final row.
         now = self._request.deadline.elapsed

@@ -122,6 +122,7 @@ class FaultRow:
     outage: for a program, the longest time without a leader in these runs.
     left_out: the reason for each property that is not checked in this row.
     why_idle: why the fault happens, but can change nothing.
+    is_endless: whether the reason names a number that keeps growing, so that more time would not help.
     """
 
     fault: str
@@ -143,6 +144,7 @@ class FaultRow:
     outage: Outage | None = None
     left_out: Mapping[str, str] = field(default_factory=dict)
     why_idle: str = ""
+    is_endless: bool = False
 
     @property
     def checked(self) -> list[str]:

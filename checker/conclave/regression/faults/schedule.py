@@ -308,7 +308,7 @@ class FaultSchedule:
         row = replace(trial.row, swept=trial.swept, outage=trial.outage)
         self._scheduler.note(f"{trial.fault.name}: {row.outcome.value}")
         if row.outcome is Outcome.UNKNOWN:
-            row = replace(row, reason=trial.why_unknown(stop))
+            row = replace(row, reason=trial.why_unknown(stop), is_endless=bool(trial.endless_growth))
 
         if trial is self._first and self._own_faults_of_first_row():
             row = replace(row, fault=NO_FURTHER_FAULT.name)

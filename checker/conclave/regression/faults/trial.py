@@ -52,7 +52,7 @@ class Trial:
     row: what is known so far, which is final once it ``is_shown``.
     parts: for a pair, its two faults.
     awaited: for a fault with the default timing, the rows that must not be violated. It gets a row only if it is.
-    no_effect, enabled, swept, outage: see ``Report``.
+    no_effect, enabled, swept, growth, outage: see ``Report``.
     losses: why jobs have ended without an answer.
     max_seconds: when the row is final, although some properties are undecided.
     """
@@ -66,6 +66,7 @@ class Trial:
     no_effect: str = ""
     enabled: frozenset[str] | None = None
     swept: str | None = None
+    growth: str = ""
     outage: Outage | None = None
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
@@ -103,6 +104,11 @@ class Trial:
     def search(self) -> Job:
         return self.jobs[-1]
 
+    @property
+    def endless_growth(self) -> str:
+        """What keeps growing, unless the search has got through all the same."""
+        return "" if self.row.checked else self.growth
+
     def is_urgent(self, job: Job) -> bool:
         """Return whether the row needs a job for the least that it should say: a violation, or a sweep."""
         return self.is_refuted or (job.engine == SIMULATE and self.swept is None)
@@ -117,6 +123,7 @@ class Trial:
             job.expected_seconds = math.inf
             job.seconds = 0
         job.covered = report.covered or job.covered
+        self.growth = report.growth or self.growth
         self.outage = report.outage or self.outage
         if report.swept is not None:
             self.swept = report.swept
@@ -157,6 +164,7 @@ class Trial:
         if not stop:
             return obstacles
 
+        obstacles = obstacles or self.endless_growth
         attempts = [f"{job.covered} ({max(job.seconds, 1):.0f} s)" for job in self.jobs if job.covered]
         if row.holding:
             reason = f"{stop} after {self.seconds:.0f} s"

@@ -54,6 +54,8 @@ class Progress:
     swept: str | None = None
     """What the sweep of live runs has covered, once it has ended."""
     outage: Outage | None = None
+    describe_growth: Callable[[], str] = str
+    """Says which number has kept growing in a search of actors, if any. That repeats a long history."""
 
 
 ProgressCallback = Callable[[Progress], None]

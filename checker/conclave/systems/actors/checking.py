@@ -36,7 +36,7 @@ from conclave.systems.actors.audit import HiddenStateAudit
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
-from conclave.systems.actors.growth import probe_growth, probe_rare_growth
+from conclave.systems.actors.growth import growth_in, probe_growth, probe_rare_growth
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.predicates import always_none_error
 from conclave.systems.actors.replay import confirm
@@ -104,7 +104,14 @@ class ActorCheck:
             self._confirm(verdict.trace)
             request.on_verdict(verdict)
 
-        with _deferring_interrupts(replace(request, on_verdict=request.on_verdict and on_verdict)) as wrapped:
+        def on_progress(progress: Progress) -> None:
+            assert request.on_progress is not None and isinstance(request.model, ActorSystem)
+            request.on_progress(replace(progress, describe_growth=partial(growth_in, request.model._tables.behavior)))
+
+        watched = replace(
+            request, on_verdict=request.on_verdict and on_verdict, on_progress=request.on_progress and on_progress
+        )
+        with _deferring_interrupts(watched) as wrapped:
             return self._call(wrapped, engine)
 
     def _confirm(self, trace: Trace | None) -> None:

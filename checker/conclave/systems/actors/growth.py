@@ -28,7 +28,7 @@ _SAMPLE = 60
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
-    if is_endless and not _growth_in(searched):
+    if is_endless and not growth_in(searched):
         return ""  # this is far cheaper than the runs
     return _growth_in_walks(searched, map(Random, range(12)), 3000, is_endless)
 
@@ -48,7 +48,7 @@ def probe_rare_growth(searched: Behavior) -> str:
 
     Random runs miss a number that grows only as long as chance is against them, as a term does with split votes.
     """
-    return _growth_in(searched.renewed()) or _growth_in_walks(searched, [_FirstOptions(0)], _TIED_STEPS)
+    return growth_in(searched.renewed()) or _growth_in_walks(searched, [_FirstOptions(0)], _TIED_STEPS)
 
 
 def _growth_in_walks(searched: Behavior, randoms: Iterable[Random], length: int, is_endless: bool = False) -> str:
@@ -60,10 +60,10 @@ def _growth_in_walks(searched: Behavior, randoms: Iterable[Random], length: int,
                 break
     except Retuned:
         return ""
-    return _growth_in(behavior, is_endless)
+    return growth_in(behavior, is_endless)
 
 
-def _growth_in(behavior: Behavior, is_endless: bool = False) -> str:
+def growth_in(behavior: Behavior, is_endless: bool = False) -> str:
     growths = (describe_growth(behavior, local, False, is_endless) for local in _deepest(behavior))
     return next(filter(None, growths), "")
 

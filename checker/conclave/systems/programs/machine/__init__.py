@@ -9,5 +9,6 @@ one lacks becomes a refusal (``gaps.py``), not an exception that the program cou
 * The network: ``sockets.py``, ``polling.py`` and ``tls.py`` are what a program calls. ``network.py`` and ``ports.py``
   are the kernel behind them, and ``packets.py`` is what travels.
 * Files: ``files.py`` has the calls, ``file_system.py`` chooses the volume, and ``volume.py`` is a file system.
+* Deployment: ``signals.py``, ``hosts.py`` for one machine or several, and ``contested_port.py``.
 * What differs between real processes: ``entropy.py``, ``set_order.py``, ``traits.py`` and ``pids.py``.
 """
