@@ -1,4 +1,9 @@
-"""The model of programs: that of actors, with TCP beside the datagrams and a stopwatch for each process."""
+"""The model of programs: that of actors, with TCP beside the datagrams and a stopwatch for each process.
+
+``links.py`` has the network. This layer adds the faults that strike within a process, a preemption and a SIGTERM, both
+of which take effect in its next step. It also tells the properties which processes have ended, and who leads if that
+depends on the time since a process's last step.
+"""
 
 from __future__ import annotations
 

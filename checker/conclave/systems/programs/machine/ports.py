@@ -1,4 +1,9 @@
-"""The ports of one process: which sockets have them, who else binds them, and which are in TIME_WAIT."""
+"""The ports of one process: which sockets have them, who else binds them, and which are in TIME_WAIT.
+
+A step sees no socket of another process. The world knows who ever binds each port, and at which address, and
+``Ports.owners`` finds the receiver of a packet from that and from the machines of the nodes (``hosts.py``). When the
+packet arrives, ``Ports.sockets_at`` finds its socket, if that is open by then.
+"""
 
 from __future__ import annotations
 
