@@ -1,7 +1,8 @@
 """Withholds "holds" if the ties of random durations cannot stop.
 
 Liveness is asked only of the runs in which ties stop. If the ranges leave too few instants for all timers, no such run
-goes on from some state, and a property would hold there for no reason.
+goes on from some state, and a property would hold there for no reason. ``forced_ties.py`` adds the states from which
+such a run needs the help of the scheduler.
 """
 
 from dataclasses import replace
@@ -13,6 +14,7 @@ import numpy as np
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.checking.verdicts.forced_ties import states_with_forced_ties
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray, Graph
 from conclave.engines.liveness.graph.scc import find_sccs
@@ -31,7 +33,7 @@ _RUNS_TO_ENDLESS_TIES: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictio
 def unless_ties_are_endless(runs: RunGraph, verdict: Verdict) -> Verdict:
     """Return the verdict, or "unknown" with a run to a state after which ties never stop."""
     if runs not in _RUNS_TO_ENDLESS_TIES:
-        doomed = np.flatnonzero(~_ties_can_stop(runs))
+        doomed = np.flatnonzero(~_ties_can_stop(runs) | states_with_forced_ties(runs))
         _RUNS_TO_ENDLESS_TIES[runs] = runs.exploration.trace(int(doomed[0])) if doomed.size else None
     trace = _RUNS_TO_ENDLESS_TIES[runs]
     if trace is None:
@@ -40,7 +42,7 @@ def unless_ties_are_endless(runs: RunGraph, verdict: Verdict) -> Verdict:
     names = join_with_and(tying_timeouts(trace.model.rules))
     when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
     reason = (
-        f"no fair run is left {when}, since the ties of {names} cannot stop; "
+        f"no fair run may be left {when}, since the ties of {names} cannot stop by chance alone; "
         "widen the range, give a smaller resolution=, or leave out random=True"
     )
     return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason)), trace=trace)

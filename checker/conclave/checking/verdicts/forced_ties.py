@@ -1,0 +1,123 @@
+"""Finds the states from which the scheduler can force ties forever, whatever durations are drawn.
+
+Chance decides when random timers expire, and nothing else. If ties end only with a lucky order of messages, assuming
+that they stop would assume that luck, and hide a livelock.
+
+This is a Büchi game. The scheduler takes a step of its own, or lets chance choose between a tick and a random expiry.
+It wins if there are infinitely many ties. What the graph does not tell is decided in favor of chance.
+"""
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+import numpy as np
+
+from conclave.base.deadline import check_deadlines
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, UInt32Array
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.run_graph import RunGraph
+from conclave.language.model import Rule
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.settling import tying_timeouts
+from conclave.semantics.interpreter.horizon import HORIZON
+
+
+def states_with_forced_ties(runs: RunGraph) -> BoolArray:
+    """Return some of these states, if there are any."""
+    game = _Game(runs)
+    graph = game.graph
+    everywhere = np.zeros(graph.states, np.int32)
+    is_tie = game.labels(lambda rule: rule.is_clocked_tie)
+    is_cut_off = game.labels(lambda rule: rule is HORIZON)
+    horizon = game.moves.origins(is_cut_off[graph.labels])
+
+    component = find_sccs(graph.offsets, graph.targets, everywhere, np.arange(graph.states)).component
+    ties = game.moves.where(is_tie[graph.labels])
+    tied = component[ties.sources]
+    in_loop_with_tie = np.isin(component, tied[tied == component[ties.targets]])
+    forced = game.forces_forever(is_tie, in_loop_with_tie & ~horizon)
+
+    # A bound on the rounds leaves no loop. Near it, every run is cut off, so only the initial states tell.
+    is_faultless = breadth_first(graph.offsets, graph.targets, everywhere, graph.initial).depth >= 0
+    never_settles = game.forces_forever(is_cut_off, is_faultless)
+    forced[graph.initial] |= game.forces(is_tie, never_settles)[graph.initial]
+    return forced
+
+
+class _Moves(NamedTuple):
+    states: int
+    sources: Int32Array
+    targets: UInt32Array
+    labels: UInt32Array
+
+    def where(self, mask: BoolArray) -> "_Moves":
+        return _Moves(self.states, self.sources[mask], self.targets[mask], self.labels[mask])
+
+    def origins(self, mask: BoolArray) -> BoolArray:
+        """Return the states in which a move of the mask begins."""
+        found = np.zeros(self.states, np.bool_)
+        found[self.sources[mask]] = True
+        return found
+
+
+class _Game:
+    """The steps other than faults, by who chooses them. A ``goal`` is a mask of labels."""
+
+    def __init__(self, runs: RunGraph) -> None:
+        self._model = runs.exploration.model
+        self._rules = runs.exploration.system.rules
+        self._rule_of_label = runs.labels.rules()
+
+        is_regular = self.labels(lambda rule: rule.kind is not RuleKind.FAULT)
+        graph = self.graph = runs.graph.restricted(is_regular[runs.graph.labels])
+        sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
+        self.moves = _Moves(graph.states, sources, graph.targets, graph.labels)
+
+        random = tying_timeouts(self._model.rules)
+        is_tick = self.labels(lambda rule: rule.timing is Timing.TICK)[graph.labels]
+        is_drawn = is_tick | self.labels(lambda rule: rule.method in random)[graph.labels]
+        is_fair = self.labels(lambda rule: rule.is_fair)[graph.labels]
+        is_untimed = self.labels(self._may_take_any_time)[graph.labels]
+        # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
+        is_awaited = is_fair & ~is_untimed & ~self.moves.origins(is_tick)[sources]
+
+        self._scheduled = self.moves.where(~is_drawn)
+        self._drawn = self.moves.where(is_drawn | is_awaited)
+        self._owed = self.moves.where(is_fair & is_untimed)
+
+    def labels(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
+        return np.asarray(np.array([*map(is_meant, self._rules)])[self._rule_of_label])
+
+    def _may_take_any_time(self, rule: Rule) -> bool:
+        clock = clock_of(self._model)
+        assert clock is not None
+        has_deadline = rule.method in clock.timeouts and clock.timeouts[rule.method].has_deadline
+        return rule.kind is RuleKind.RULE and rule.timing is Timing.LATE and not has_deadline
+
+    def forces_forever(self, goal: BoolArray, region: BoolArray) -> BoolArray:
+        """Shrink ``region`` until the scheduler can force the goal from each state, and no fair rule leads out."""
+        while region.any():
+            remaining = self.forces(goal, region) & ~self._owed.origins(~region[self._owed.targets])
+            if np.array_equal(remaining, region):
+                break
+            region = remaining
+        return region
+
+    def forces(self, goal: BoolArray, region: BoolArray) -> BoolArray:
+        """Return the states from which the scheduler can force a step of the goal, without leaving ``region``."""
+        scheduled = self._scheduled.where(region[self._scheduled.sources])
+        drawn = self._drawn.where(region[self._drawn.sources])
+        stays = region[drawn.targets]
+        is_confined = drawn.origins(stays) & ~drawn.origins(~stays)
+        evasions = drawn.where(is_confined[drawn.sources] & ~goal[drawn.labels])
+
+        won = scheduled.origins(goal[scheduled.labels] & region[scheduled.targets])
+        while True:
+            check_deadlines()
+            is_cornered = is_confined & ~evasions.origins(~won[evasions.targets])
+            more = won | is_cornered | scheduled.origins(won[scheduled.targets])
+            if np.array_equal(more, won):
+                return won
+            won = more

@@ -1,0 +1,92 @@
+"""Elections with heartbeats and leases are told from their faulty variants."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from conclave import check
+from tests.durations.event_queue import Simulation
+from tests.random_cases import large, middle
+
+FOLDER = Path(__file__).parent / "elections"
+PROPERTIES = ("uniqueness", "termination", "recovery")
+
+ROWS = [
+    large("raft", "crashes=1", "✓✓✓"),
+    large("raft", "crashes=1 least=10 most=20", "✓✓✓"),
+    large("raft", "crashes=1 latency=1", "✓✓✓"),
+    large("raft", "crashes=1 stale=true", "✓✓✓"),
+    middle("raft", "crashes=1 stale=true bug=restart_on_refusal", "✓✗✗"),
+    large("raft", "crashes=1 bug=no_restart", "✓✓✗"),
+    middle("raft", "crashes=1 bug=candidate_stops", "✓✗✗"),
+    middle("raft", "bug=votes_twice", "✗✓✓"),
+    middle("raft", "bug=old_votes", "✗✓✓"),
+    large("raft", "period=3", "✓✓✗"),
+    middle("raft", "most=3", "✓✗✗"),
+    large("raft", "latency=2 slow_links=0", "✓✗✗"),
+    middle("bully", "crashes=1", "✓✓✓"),
+    middle("bully", "crashes=1 answer=2", "✗✓✓"),
+    middle("bully", "silence=4", "✓✓✗"),
+    middle("bully", "crashes=1 restarts=1", "✗✓✓"),
+    middle("bully", "slow_links=1", "✗✓✓"),
+    ("vrrp", "crashes=1", "✓✓✓"),
+    middle("vrrp", "crashes=1 skew=2", "✗✓✓"),
+    middle("vrrp", "partitions=1", "✗✓✓"),
+    ("lease", "", "✓✓✓"),
+    ("lease", "bug=true", "✗✓✓"),
+    middle("lease", "bug=true slow_links=0", "✓✓✓"),
+    middle("lease", "margin=0", "✗✓✓"),
+    middle("lease", "early_timeouts=1", "✗✓✓"),
+    middle("hurried_rival", "", "✓✗✗"),
+    middle("hurried_rival", "fixed=true", "✓✓✓"),
+    large("prevote", "crashes=1 restarts=1 slow_links=0", "✓✓✓"),
+    large("prevote", "cut_links=2 slow_links=0", "✓✓✓"),
+    large("prevote", "cut_links=2 slow_links=0 checks=false", "✓✓✗"),
+    large("prevote", "bug=true", "✗"),
+]
+"""The verdicts for three nodes, from a translation of the durations into plain rules."""
+
+
+def parsed(settings: str) -> dict[str, Any]:
+    pairs = (setting.split("=") for setting in settings.split())
+    return {
+        name: int(text) if text.isdigit() else {"true": True, "false": False}.get(text, text) for name, text in pairs
+    }
+
+
+@pytest.mark.parametrize(("name", "settings", "signs"), ROWS, ids=lambda text: text if text.isascii() else "")
+def test_verdicts(name: str, settings: str, signs: str) -> None:
+    properties = PROPERTIES[: len(signs)]
+    run = check(FOLDER / f"{name}.py", properties=properties, **parsed(settings))
+    assert "".join(run.verdict(prop).outcome.sign for prop in properties) == signs
+
+
+LAMPORT_VARIANTS = pytest.mark.parametrize(("variant", "sign"), [("", "✓"), ("haste=1", "✗"), middle("tighter=1", "✗")])
+
+
+@LAMPORT_VARIANTS
+@pytest.mark.parametrize(
+    "settings",
+    [
+        "",
+        middle("n=4 line=true"),
+        *map(large, ["period=2", "delay=2", "n=4 line=true period=2", "n=4 line=true delay=2"]),
+    ],
+)
+def test_lamports_bound_and_timer_are_tight(settings: str, variant: str, sign: str) -> None:
+    run = check(
+        FOLDER / "lamport_leader.py", properties="punctual", engine="explorer", **parsed(f"{settings} {variant}")
+    )
+    assert run.verdict("punctual").outcome.sign == sign
+
+
+@pytest.mark.middle
+@LAMPORT_VARIANTS
+def test_the_reference_agrees_with_lamport(variant: str, sign: str) -> None:
+    simulation = Simulation((FOLDER / "lamport_leader.py").read_text(), line=True, **parsed(variant))
+    punctual = type(simulation.model).punctual
+    worlds = simulation.graph(100_000).states
+    assert all(simulation.program.evaluate(punctual, world.values) for world in worlds) == (sign == "✓")
