@@ -14,6 +14,8 @@ from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
+from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
@@ -118,6 +120,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         if verdict.trace.loop_start is not None:
             data["loop_start"] = verdict.trace.loop_start
         data["initial"] = initial_as_dict(verdict.trace)
+        if times := TimeAxis(verdict.trace).times:
+            data["times"] = list(times[1:])
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
 
@@ -210,8 +214,9 @@ def _value(value: Value | None) -> str | list[float] | None:
 
 
 def initial_as_dict(trace: Trace) -> dict[str, str]:
-    variables = trace.model.variables.items()
-    return {name: var_type.show(value) for (name, var_type), value in zip(variables, trace.initial, strict=True)}
+    variables = zip(trace.model.variables.items(), trace.initial, strict=True)
+    hidden = clock_names(trace.model)
+    return {name: var_type.show(value) for (name, var_type), value in variables if name not in hidden}
 
 
 def position_as_dict(position: Position) -> dict[str, Any]:

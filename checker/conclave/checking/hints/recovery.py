@@ -11,7 +11,10 @@ from conclave.semantics.results.verdict import Outcome, Run
 from conclave.specs.election import one_leads_alone
 
 _RECOVERY = "recovery"
-_SUSPECT = "all live nodes follow a leader that is down; a guard can notice that with self.suspects(i, j)"
+_HEARTBEATS = (
+    "all live nodes follow a leader that is down; to notice that, keep a @timeout(..., after=...) running at each "
+    "follower, and call restart_timer on each heartbeat of the leader"
+)
 _TAKE_TURNS = (
     "If leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True; that stops "
     "checking that one leader stays"
@@ -40,7 +43,7 @@ def recovery_notes(result: Run) -> Iterator[str]:
         if has_rules and not takes_turns(model) and _leads_in_loop(result):
             note += f". {_TAKE_TURNS}"
         if has_rules and _ends_under_crashed_leader(result):
-            note = f"{_SUSPECT}. Or, {note}"
+            note = f"{_HEARTBEATS}. Or, {note}"
         yield note
 
 
@@ -55,10 +58,12 @@ def _leads_in_loop(result: Run) -> bool:
 
 def _ends_under_crashed_leader(result: Run) -> bool:
     trace = result.verdict(_RECOVERY).trace
-    if trace is None or trace.loop_start not in (None, len(trace)):
+    if trace is None:
         return False
+    interpreter = Interpreter(trace.model)
+    lasting = trace.states[-1 if trace.loop_start is None else trace.loop_start :]
     try:
-        return bool(Interpreter(trace.model).evaluate(_all_follow_crashed_leader, trace.states[-1]))
+        return all(interpreter.evaluate(_all_follow_crashed_leader, state) for state in lasting)
     except ModelFault:  # the model has no leader_of, or one that fails in a state without a leader
         return False
 

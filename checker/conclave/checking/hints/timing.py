@@ -4,12 +4,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from conclave.checking.timing.link_guards import account_for_bounded_links
+from conclave.checking.timing.races import remedy_for_lockstep
 from conclave.checking.timing.unordered import is_heartbeat, is_random, is_users
 from conclave.checking.timing.urgency import assumed_urgency, has_clock
 from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting, declared_timeouts
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -55,7 +57,8 @@ def remedy_for_loop(trace: Trace) -> str:
     if any(parameter.is_random for step in loop for parameter in step.rule.parameters):
         return ""  # chance ends such a loop, not timing
 
-    if remedy := _remedy_for_ties(trace.model, loop):
+    clock = clock_of(trace.model)
+    if remedy := _remedy_for_ties(trace.model, loop) if clock is None else remedy_for_lockstep(trace):
         return remedy
 
     timeouts = {rule.name for rule in declared_timeouts(trace.model)}
@@ -65,11 +68,12 @@ def remedy_for_loop(trace: Trace) -> str:
     spontaneous = [step for step in loop if step.rule.kind is RuleKind.RULE and step.rule.method not in timeouts]
     sending = [step.rule for step in spontaneous if step.sent and step.changes and step.rule.timing is Timing.LATE]
     names = list(dict.fromkeys(rule.name for rule in sending if is_users(rule)))
-    if not names or has_clock(trace.model):
+    if not names or (has_clock(trace.model) and clock is None):
         return ""
     return (
         f"in the loop, {join_with_and(names)} can repeat at any moment. If that stands for a timeout, write "
-        "@timeout in place of @rule, with random=True if its duration is random (see conclave help timeouts)"
+        "@timeout in place of @rule, with its duration as after=, and random=True if that is random "
+        "(see conclave help timeouts)"
     )
 
 

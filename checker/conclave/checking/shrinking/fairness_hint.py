@@ -3,6 +3,7 @@
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -38,4 +39,5 @@ def _wait_for_the_network(trace: Trace, names: tuple[str, ...]) -> bool:
 
 
 def _starved_rules(trace: Trace) -> tuple[str, ...]:
-    return tuple(rule.name for rule in rules_owed_by_strong_fairness(trace) if not belongs_to_environment(rule))
+    own = (rule for rule in rules_owed_by_strong_fairness(trace) if not belongs_to_environment(rule))
+    return tuple(rule.name for rule in own if not (rule.expiry and clock_of(trace.model)))  # the clock makes it expire

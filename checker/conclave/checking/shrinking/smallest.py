@@ -20,7 +20,7 @@ from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
-from conclave.checking.shrinking.timing_hints import describe_early_timeouts
+from conclave.checking.shrinking.timing_hints import describe_timing_faults
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -43,7 +43,7 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
     best, contrast = _with_fewest_faults(best, search)
     shown, diagnosis = _compare(verdict, best, contrast)
-    return shown, replace(diagnosis, timing=describe_early_timeouts(best, search))
+    return shown, replace(diagnosis, timing=describe_timing_faults(best, search))
 
 
 def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, Diagnosis]:

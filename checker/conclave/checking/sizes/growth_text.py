@@ -32,6 +32,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Increase, Pump, parts_of
+from conclave.semantics.traces.shown_variables import clock_names, shown_variables
 from conclave.semantics.traces.trace_text import join_with_or
 
 if TYPE_CHECKING:
@@ -237,7 +238,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
         return growth
 
     states = [state for level in samples.values() for state in level]
-    counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
+    counts = {one.label: len({state[one.number] for state in states}) for one in shown_variables(model)}
     largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
     remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
     return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}; {remedy}"
@@ -245,12 +246,13 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
 
 def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
     """Describe a part of the state whose maximum rises from each sampled depth to the next; "" if there is none."""
+    own = [variable for variable in shown_variables(model) if variable.name not in clock_names(model)]
     peaks: dict[str, list[int]] = {}
     deepest: dict[str, tuple[str, Type, int]] = {}
     for k, states in enumerate(samples.values()):
         for state in states:
-            for (name, value_type), value in zip(model.variables.items(), state, strict=True):
-                for path, part_type, extent in _extents(value_type, value, name):
+            for number, name, _, value_type in own:
+                for path, part_type, extent in _extents(value_type, state[number], name):
                     part = re.sub(r"\[.*?]", "", path)  # the same for all nodes and links
                     by_depth = peaks.setdefault(part, [0] * len(samples))
                     if abs(extent) > by_depth[k]:

@@ -5,4 +5,5 @@
 
 ``without_durations.py`` names what a ✓ assumes of timeouts that lack ``after=``, and ``unordered.py`` what a ✗ owes to
 them. ``urgency.py`` names the steps with ``prompt=True``, and ``link_guards.py`` the bounds that stop time.
+``races.py`` says what timers with durations contribute to a ✗.
 """

@@ -14,13 +14,13 @@ from functools import partial
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
-from conclave.checking.timing.unordered import describe_overtaking
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.timeouts.budget import budget_of
 from conclave.semantics.interpreter.interpreter import StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -95,9 +95,9 @@ def simplify_traces(
         if explain is not None and verdict.property not in explain:
             return verdict
         diagnosis = diagnoses.get(verdict.property)
-        if diagnosis is not None:
-            verdict = replace(verdict, why=diagnosis.complete(verdict))
-        return _with_order_of_timeouts(verdict, diagnosis or Diagnosis())
+        timers = _describe_timers(verdict, diagnosis or Diagnosis())
+        verdict = replace(verdict, why=f"{verdict.why} {timers}".strip())
+        return verdict if diagnosis is None else replace(verdict, why=diagnosis.complete(verdict))
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
@@ -108,12 +108,12 @@ def simplify_traces(
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 
 
-def _with_order_of_timeouts(verdict: Verdict, diagnosis: Diagnosis) -> Verdict:
-    """A violation that needs an early timeout has its cause already."""
-    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or diagnosis.timing:
-        return verdict
-    order = describe_overtaking(verdict.trace, diagnosis.needless)
-    return verdict if order in verdict.why else replace(verdict, why=f"{verdict.why} {order}".strip())
+def _describe_timers(verdict: Verdict, diagnosis: Diagnosis) -> str:
+    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or budget_of(verdict.trace.model) is None:
+        return ""
+    from conclave.checking.shrinking.timing_hints import describe_timers  # it imports NumPy
+
+    return describe_timers(verdict.trace, diagnosis)
 
 
 def _shrink_all(
@@ -127,7 +127,7 @@ def _shrink_all(
 
     from conclave.checking.shrinking.fairness_hint import strong_fairness_hint
     from conclave.checking.shrinking.smallest import shrink
-    from conclave.checking.shrinking.timing_hints import describe_late_steps
+    from conclave.checking.shrinking.timing_hints import describe_late_loop
     from conclave.checking.shrinking.variants import VariantSearch
 
     limit = _time_limit(result, deadline)
@@ -139,7 +139,7 @@ def _shrink_all(
         with _attempt(result.model, None if deadline is None else limit):
             verdicts[name], diagnoses[name] = shrink(verdicts[name], search)
             if name in explained:
-                hint = describe_late_steps(verdicts[name]) or strong_fairness_hint(verdicts[name], search)
+                hint = describe_late_loop(verdicts[name]) or strong_fairness_hint(verdicts[name], search)
                 diagnoses[name] = replace(diagnoses[name], hint=hint)
 
     interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted

@@ -13,6 +13,7 @@ from conclave.regression.comparing.changed_models import NotCompared
 from conclave.regression.comparing.difference import DistinguishingRun, EnterTree, VersionChange
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step, join_with_and
 
@@ -144,10 +145,12 @@ def _run_lines(trace: Trace, in_tree: EnterTree, detail: Detail, steps: int) -> 
         if detail is Detail.ALL:
             return [diagram_text(replace(trace, remark=""), WIDTH), ""]
         trace = with_absolute_counters(trace)
-        lines = [f"    {step.number:>3}  {format_step(trace.model, step)}" for step in trace]
+        axis = TimeAxis(trace)
+        shown = [step for step in trace if step.number not in axis.merged]
+        lines = [f"    {step.number:>3}  {axis.label(step, format_step(trace.model, step))}" for step in shown]
 
     if len(lines) > steps + 1:
-        lines[:-steps] = [f"    ...  {plural(len(lines) - steps, 'step')}, which --all shows"]
+        lines[:-steps] = [f"    ...  {plural(shown[-steps - 1].number, 'step')}, which --all shows"]
     if trace.loop_start is not None and trace.loop_start < len(trace):
         lines[-1] += f", and again from step {trace.loop_start + 1}"
     return lines

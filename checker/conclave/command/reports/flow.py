@@ -11,6 +11,7 @@ import textwrap
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import combinations, groupby, permutations
 
 from conclave.base.numerals import plural
@@ -22,6 +23,7 @@ from conclave.semantics.interpreter.parties import is_party_of, is_same_party, n
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import node_name, short_node_name
 
@@ -63,6 +65,10 @@ class MessageFlow:
     down: tuple[LaneSpan, ...]
     paused: tuple[LaneSpan, ...]
 
+    @cached_property
+    def axis(self) -> TimeAxis:
+        return TimeAxis(self.trace)
+
     @property
     def lane_names(self) -> list[str]:
         return ["the system" if party is None else node_name(self.trace.model, party) for party in self.lanes]
@@ -74,6 +80,8 @@ class MessageFlow:
 
     def is_global(self, step: TraceStep) -> bool:
         """Return whether a step concerns no party and so spans all lanes, like a clock tick or a partition."""
+        if step.number in self.axis.ticks:
+            return True
         return step.rule.action is RuleAction.METHOD and step_subject(step) is None and self.lanes != (None,)
 
     def lane(self, party: object) -> int:

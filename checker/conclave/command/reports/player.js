@@ -30,6 +30,12 @@ class Player {
   get last() { return this.data.table.states.length - 1; }
   get end() { return this.data.steps.length; }
 
+  /* Return the nearest step in a direction that has a row. Ticks in a row share that of the last. */
+  rowFrom(step, direction) {
+    while (this.data.steps[step - 1]?.merged) step += direction;
+    return step;
+  }
+
   build() {
     const controls = make("div", "controls");
     const button = (sign, title, go) => {
@@ -42,13 +48,13 @@ class Player {
       return made;
     };
     this.first = button("«", "to the beginning (Home)", () => 0);
-    this.back = button("‹", "one step back (left arrow)", () => this.step - 1);
+    this.back = button("‹", "one step back (left arrow)", () => this.rowFrom(this.step - 1, -1));
     this.slider = make("input");
     Object.assign(this.slider, { type: "range", min: 0, max: this.end, value: 0 });
     this.slider.setAttribute("aria-label", "step");
     this.slider.addEventListener("input", () => this.show(Number(this.slider.value)));
     controls.append(this.slider);
-    this.forth = button("›", "one step on (right arrow)", () => this.step + 1);
+    this.forth = button("›", "one step on (right arrow)", () => this.rowFrom(this.step + 1, 1));
     this.finish = button("»", "to the end (End)", () => this.end);
     this.told = make("div", "told");
     this.told.setAttribute("aria-live", "polite");
@@ -130,10 +136,8 @@ class Player {
   }
 
   key(event) {
-    const go = {
-      ArrowRight: this.step + 1, l: this.step + 1, ArrowLeft: this.step - 1, h: this.step - 1,
-      Home: 0, End: this.end,
-    }[event.key];
+    const next = this.rowFrom(this.step + 1, 1), previous = this.rowFrom(this.step - 1, -1);
+    const go = { ArrowRight: next, l: next, ArrowLeft: previous, h: previous, Home: 0, End: this.end }[event.key];
     if (go === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.target.matches("input, textarea, select") && event.target !== this.slider) return;
     event.preventDefault();
@@ -154,7 +158,7 @@ class Player {
 
   mark(scroll) {
     for (const marked of this.diagram.querySelectorAll(".chosen")) marked.classList.remove("chosen");
-    for (const found of this.diagram.querySelectorAll(`[data-step="${this.step}"]`)) found.classList.add("chosen");
+    for (const found of this.diagram.querySelectorAll(`[data-step="${this.rowFrom(this.step, 1)}"]`)) found.classList.add("chosen");
     for (const arrow of this.diagram.querySelectorAll(".arrow")) {
       const touches = Number(arrow.dataset.sent) === this.step || Number(arrow.dataset.end) === this.step;
       if (this.step > 0 && touches) arrow.classList.add("chosen");
@@ -188,8 +192,8 @@ class Player {
   }
 
   tell() {
-    const told = [];
-    told.push(make("div", "where", this.step ? `Step ${this.step} of ${this.end}` : "The initial state"));
+    const told = [], time = this.data.steps[this.step - 1]?.time, when = time === undefined ? "" : `, at time ${time}`;
+    told.push(make("div", "where", this.step ? `Step ${this.step} of ${this.end}${when}` : "The initial state"));
     if (this.step) told.push(...this.stepTold(this.data.steps[this.step - 1]));
     if (this.step <= this.last) {
       if (this.data.table.rows.length) told.push(make("h3", "", this.step ? "State after this step" : "State"), this.stateTable());

@@ -14,6 +14,7 @@ from conclave.language.data.types import BoolType, MapType, OptionalType, Plain,
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
 from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.trace_text import budget_names, format_variable, printable, short_node_name
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
@@ -77,10 +78,10 @@ class StateTable:
 
         budgets = budget_names(model)
         rows: list[TableRow] = []
-        for number, (name, value_type) in enumerate(model.variables.items()):
+        for number, name, label, value_type in shown_variables(model):
             is_internal = bool(run) and name in budgets and name.endswith("stopwatch")
             if name not in model.networks and value_type.size > 1 and not is_internal:
-                cell = TableCell(printable(name), value_type, _item_getter(number))
+                cell = TableCell(printable(label), value_type, _item_getter(number))
                 is_per_node = isinstance(value_type, MapType) and nodes is not None and value_type.domain == nodes
                 is_algorithm = _is_algorithm_variable(model, name)
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)

@@ -11,6 +11,8 @@ from conclave.semantics.results.probabilistic_results import Average, Chances, V
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
     budget_names,
@@ -59,11 +61,14 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
         yield f"    {name:<{column}}  {value}", 6 + column
 
     margin = len(str(len(trace)))
+    axis = TimeAxis(trace)
     for step in trace:
         if trace.loop_start == step.number - 1:
             yield "loop:", 0
+        if step.number in axis.merged:
+            continue
         if step.number not in folded:
-            yield from _step_lines(trace, step, margin)
+            yield from _step_lines(trace, step, margin, axis)
         elif stretch := describe_fold(trace, step.number, folded):
             yield f"{'⋮':>{margin}}  {stretch}", 0
         sides = partition_sides(trace.model, step.rule, step.step)
@@ -88,12 +93,13 @@ def _partition_changes(trace: Trace) -> dict[int, str]:
     return healed | {span.first: span.label for span in spans}
 
 
-def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[str, int]]:
+def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> Iterator[tuple[str, int]]:
     indent = margin + 2
     kind = format_step_kind(step)
     text = format_step(trace.model, step)
     if kind:
         text = f"{kind}: {text}"
+    text = axis.label(step, text)
     if step.number in trace.aside and not trace.choice.shown:
         yield f"{step.number:>{margin}}  ({text})", indent + 4
         return
@@ -104,7 +110,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     for message in step.sent:
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
 
-    hidden = budget_names(trace.model) | partition_variables(trace.model)
+    hidden = (budget_names(trace.model) - clock_names(trace.model)) | partition_variables(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
         is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires

@@ -75,6 +75,8 @@ def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
         "doc": doc_summary(step.rule.doc),
         "events": events + dropped,
     }
+    if flow.axis.times:
+        data |= {"time": flow.axis.times[step.number], "merged": step.number in flow.axis.merged}
     if step.fault is not None:
         data["fault"] = printable(str(step.fault))
     return data

@@ -18,6 +18,8 @@ from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.expansion import slow_link
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
@@ -158,6 +160,10 @@ class FaultEvents:
             return f"{names} do not reach each other {when}"
         return f"{self.name(source)} does not reach {self.name(target)} {when}"
 
+    def describe_stall(self, step: TraceStep) -> str:
+        source, target = (self.name(argument.value) for argument in step.step.arguments)
+        return f"the link from {source} to {target} stalls {self.wording.during(step.number)}"
+
     def describe_suspicion(self, observer: Plain, node: Plain, number: int) -> str:
         when = self._describe_interval(number, self.wrongly_suspects, observer, node)
         return f"{self.name(observer)} wrongly suspects {self.name(node)} {when}"
@@ -261,7 +267,9 @@ class BlameAnalysis:
         occurrences: dict[Step, list[int]] = {}
         for step in self._loop:
             is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
-            if is_algorithm and step.rule.network is None:
+            # Without a step for which it waits, time would stop, and any property could hold.
+            is_urgent = step.rule.timing is Timing.PROMPT or (step.rule.expiry and clock_of(self.trace.model))
+            if is_algorithm and step.rule.network is None and not is_urgent:
                 occurrences.setdefault(step.step, []).append(step.number)
 
         needed = islice(filter(self.counterfactual.holds_without, occurrences), MAX_ESSENTIAL_STEPS)
@@ -329,6 +337,8 @@ class BlameAnalysis:
             how = "early" if step.rule.expiry is Expiry.EARLY else "together with another"
             text = f"{faults.name(step.actor)} times out {how} {faults.wording.during(number)}"
             yield _Hypothesis(text, (without,))
+        elif step.rule.function is slow_link:
+            yield _Hypothesis(faults.describe_stall(step), (without,))
         elif step.rule.network is None:
             yield _Hypothesis(f"{faults.wording.during(number)}, {step.step} happens", (without,))
 

@@ -32,6 +32,7 @@ from conclave.language.formulas.formula import (
 from conclave.language.properties import ReportHints
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
+from conclave.language.timeouts.clock import clock_of
 from conclave.language.timers import runs
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import parties
@@ -214,9 +215,12 @@ def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], obse
     if is_lifted(observer.model):  # A message that arrives in the next round has another number, and is not starved.
         observer = Observer(observer.model, observer.growing, is_strong=True)
     taken = {observer.fairness_group(step.step) for step in loop}
+    # The clock makes a timer expire, not fairness.
+    timers = {rule.name for rule in observer.model.rules if rule.expiry and clock_of(observer.model)}
     names = []
     for loop_step in loop:
         starved = [s for s in observer.enabled(loop_step.before) if observer.fairness_group(s) not in (-1, *taken)]
+        starved = [step for step in starved if step.rule not in timers]
         if starved:
             # The observer's steps hold normalized counters; the reader is shown the actual values.
             observer.model.load(denormalized.steps[loop_step.number - 1].before)

@@ -20,6 +20,7 @@ from conclave.language.tables import NumberedType
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.display_hooks import render_picture, render_text
+from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
 
 
@@ -146,9 +147,9 @@ class Trace:
 def changes_between(model: Model, before: State, after: State) -> tuple[Change, ...]:
     """Return the smallest parts of the variables that differ between two states, ignoring networks."""
     changes: list[Change] = []
-    for (name, typ), old, new in zip(model.variables.items(), before, after, strict=True):
-        if old != new and name not in model.networks:
-            changes.extend(_differences(typ, old, new, path=name, variable=name, keys=()))
+    for k, name, label, typ in shown_variables(model):
+        if before[k] != after[k] and name not in model.networks:
+            changes.extend(_differences(typ, before[k], after[k], path=label, variable=name, keys=()))
     return tuple(changes)
 
 

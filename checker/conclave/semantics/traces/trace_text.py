@@ -24,11 +24,12 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
+from conclave.semantics.traces.shown_variables import clock_names
 from conclave.semantics.traces.state_wording import StateWording
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -173,8 +174,7 @@ def budget_names(model: Model) -> frozenset[str]:
     shared = {f"{fault}_left" for fault in faults}
     if budget_of(model) is not None:
         shared |= {EARLY_TIMEOUTS_LEFT, DUE}
-    if (clock := clock_of(model)) is not None:
-        shared |= clock.variables.keys()
+    shared |= clock_names(model)
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 
@@ -292,9 +292,11 @@ def describe_loop(trace: Trace) -> str:
 
     first = trace.loop_start + 1
     last = len(trace)
+    times = TimeAxis(trace).times
+    period = f", with a period of {times[last] - times[trace.loop_start]}" if times else ""
     if first == last:
-        return f"end of the loop: step {first} repeats forever"
-    return f"end of the loop: steps {first} to {last} repeat forever"
+        return f"end of the loop: step {first} repeats forever{period}"
+    return f"end of the loop: steps {first} to {last} repeat forever{period}"
 
 
 def needed_values(trace: Trace, names: Collection[str]) -> set[str]:

@@ -21,6 +21,7 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
+from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.trace_text import (
     format_content,
     format_variable,
@@ -196,8 +197,8 @@ def _merge_edges(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphE
 
 def _describe_state(model: Model, state: State) -> str:
     lines = [
-        f"{name}: {format_variable(value_type, value)}"
-        for (name, value_type), value in zip(model.variables.items(), state, strict=True)
+        f"{label}: {format_variable(value_type, state[number])}"
+        for number, name, label, value_type in shown_variables(model)
         if name not in model.networks
     ]
     lines.extend(f"{link}: {content}" for _, link, content in links_in_use(model, state))

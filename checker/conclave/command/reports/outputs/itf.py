@@ -20,6 +20,8 @@ from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import State
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 _FORMAT_URL = "https://apalache-mc.org/docs/adr/015adr-trace.html"
@@ -51,11 +53,15 @@ def trace_itf(trace: Trace) -> str:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
 
-    rows = [
+    rows: list[dict[str, Any]] = [
         {"#meta": {"index": k}, _ACTION_KEY: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
     ]
-    doc: dict[str, Any] = {"#meta": meta, "params": [], "vars": [_ACTION_KEY, *trace.model.variables], "states": rows}
+    for row, time in zip(rows, TimeAxis(trace).times, strict=False):
+        row["#meta"]["time"] = time
+
+    names = [_ACTION_KEY, *_variables(trace, trace.initial)]
+    doc: dict[str, Any] = {"#meta": meta, "params": [], "vars": names, "states": rows}
     if loop is not None:
         doc["loop"] = loop
     return json.dumps(doc, indent=1)
@@ -63,7 +69,8 @@ def trace_itf(trace: Trace) -> str:
 
 def _variables(trace: Trace, state: State) -> dict[str, Any]:
     variables = zip(trace.model.variables.items(), state, strict=True)
-    return {name: itf_value(typ, value) for (name, typ), value in variables}
+    hidden = clock_names(trace.model)
+    return {name: itf_value(typ, value) for (name, typ), value in variables if name not in hidden}
 
 
 def itf_value(typ: Type, value: Plain) -> Any:

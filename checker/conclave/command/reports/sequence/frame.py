@@ -11,12 +11,14 @@ from itertools import pairwise
 
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
+from conclave.language.timeouts.expansion import slow_link
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import format_content, format_step, node_name, partition_sides, printable
 
 ROW_HEIGHT = 44.0
 FOLDED_ROW_HEIGHT = 15.0
+_TIME_ROW_HEIGHT = 28.0
 BOX_HEIGHT = 26.0
 DOT_SIZE = 13.0
 INITIAL_ROW_HEIGHT = 30.0
@@ -95,7 +97,7 @@ class SequenceLayout:
 
     def row_y(self, number: int) -> float:
         """Return the y coordinate of a step, or of the initial state for 0. Rows grow below this line."""
-        return self.tops[number] + row_height(number, self.folded) / 2
+        return self.tops[number] + row_height(self.flow, number, self.folded) / 2
 
     def extent(self, first: int, last: int) -> tuple[float, float]:
         """Return the y range of a span of states, from the step that starts it to the step that ends it."""
@@ -110,8 +112,10 @@ class SequenceLayout:
         return self.tops[-1] + TAIL_HEIGHT
 
 
-def row_height(number: int, folded: frozenset[int]) -> float:
+def row_height(flow: MessageFlow, number: int, folded: frozenset[int]) -> float:
     """Return the height of a row before it grows to fit labels."""
+    if number in flow.axis.ticks:
+        return 0.0 if number in flow.axis.merged else _TIME_ROW_HEIGHT
     if number in folded:
         return FOLDED_ROW_HEIGHT
     if number:
@@ -163,6 +167,8 @@ def box_text(step: TraceStep, max_chars: int) -> str:
     """
     implied = (0, 1, 2) if step.received is not None else (step.rule.subject,)
     args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
+    if step.rule.function is slow_link:
+        args = f"from {args}"
     if not args:
         return truncate(printable(step.step.rule), max_chars)
 
@@ -174,7 +180,7 @@ def global_text(flow: MessageFlow, step: TraceStep, max_chars: int) -> str:
     """Like ``box_text``, for a step across all lanes. The sides of a partition are shown whole, or not at all."""
     model = flow.trace.model
     if not partition_sides(model, step.rule, step.step):
-        return box_text(step, max_chars)
+        return flow.axis.label(step, box_text(step, max_chars))
     text = format_step(model, step)
     return text if len(text) <= max_chars else step.step.rule
 

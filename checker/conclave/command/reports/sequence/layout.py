@@ -70,7 +70,7 @@ def layout_sequence(
     right = GUTTER + spacing * len(flow.lanes)
 
     # Growing a row moves everything below it, so each round places all elements again.
-    heights = [row_height(number, folded) for number in range(len(flow.trace) + 1)]
+    heights = [row_height(flow, number, folded) for number in range(len(flow.trace) + 1)]
     for retries in range(_MAX_ROW_GROWTHS, -1, -1):
         tops = tuple(accumulate(heights, initial=0.0))
         layout = SequenceLayout(flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT)
@@ -185,12 +185,15 @@ def _redundant_labels(layout: SequenceLayout, lines: list[ArrowLine]) -> set[Arr
 def _label_global_steps(layout: SequenceLayout, placer: LabelPlacer) -> Iterator[int]:
     right = layout.lane_x(len(layout.flow.lanes) - 1) + layout.spacing / 2
     for step in layout.flow.trace:
-        if layout.flow.is_global(step):
+        if layout.flow.is_global(step) and step.number not in layout.flow.axis.merged:
             y = layout.row_y(step.number)
             text = global_text(layout.flow, step, max(int((right - GUTTER - 30) / CHAR_WIDTH), MAX_BOX_CHARS))
             between = [layout.lane_x(k) + layout.spacing / 2 for k in range(len(layout.flow.lanes) - 1)]
             anywhere = [GUTTER + k * 20 for k in range(int((right - GUTTER) / 20))]
-            label = placer.place_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])
+            labels = [Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere]]
+            if step.number in layout.flow.axis.ticks:
+                labels.insert(0, Label(text, Point(GUTTER + 1, y + 4), "start"))
+            label = placer.place_first(labels)
             placer.occupancy.add_line((Point(GUTTER, y), Point(right, y)))
             if label is None:
                 yield step.number

@@ -132,6 +132,7 @@ def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
     numbers = [
         element("text", number or "start", class_="number", x=GUTTER - 12, y=layout.row_y(number) + 4, data_step=number)
         for number in range(len(layout.flow.trace) + 1)
+        if number not in layout.flow.axis.merged
     ]
     return element("g", background, *bracket, *numbers, class_="numbers")
 
@@ -318,7 +319,7 @@ def _draw_global_steps(layout: SequenceLayout) -> Iterator[Markup]:
         y = layout.row_y(number)
         title = element("title", format_step(layout.flow.trace.model, step))
         line = element("line", x1=GUTTER, x2=layout.partition_x, y1=y, y2=y)
-        style = f"across {step.rule.kind.value}"
+        style = "across time" if number in layout.flow.axis.ticks else f"across {step.rule.kind.value}"
         yield element("g", title, line, _draw_label(label, "message"), class_=style, data_step=number)
 
 

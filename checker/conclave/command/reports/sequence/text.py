@@ -24,6 +24,7 @@ from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import describe_loop, format_content, format_step, printable, short_node_name
 
@@ -78,6 +79,8 @@ class _TextDiagram:
         yield self._blank_line(0)
 
         for step in trace:
+            if step.number in self.flow.axis.merged:
+                continue
             if step.number not in folded:
                 yield from self._step_lines(step)
             elif stretch := describe_fold(trace, step.number, folded):
@@ -140,14 +143,14 @@ class _TextDiagram:
             line[column : column + char_width] = [char, *[""] * (char_width - 1)]
             column += char_width
 
-    def _put_across(self, line: list[str], text: str) -> None:
-        """Draw a rule across all lanes, with the text between the first two lanes if it fits."""
+    def _put_across(self, line: list[str], text: str, is_time: bool) -> None:
+        """Draw a rule across all lanes. A time begins it; other text is between the first two lanes if it fits."""
         for x in range(self.gutter, self.width - 1):
             if line[x] == " ":
                 line[x] = "┄"
 
         between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
-        self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
+        self._put(line, self.gutter - 1 if is_time else max(between - cell_len(text) // 2, self.gutter + 1), text)
 
     def _put_centered(self, line: list[str], lane: int, text: str) -> tuple[int, int]:
         """Center text on a lane as far as possible, and return its range of columns.
@@ -188,7 +191,7 @@ class _TextDiagram:
         if lane is not None:
             box = self._put_centered(line, lane, self._step_label(step, ended))
         elif self.flow.is_global(step):
-            self._put_across(line, self._step_label(step, ended))
+            self._put_across(line, self._step_label(step, ended), bool(time_taken(self.model, step.rule)))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
 
@@ -308,7 +311,7 @@ class _TextDiagram:
 
         loop = self.flow.trace.loop_start
         if loop is not None and step.number > loop:
-            if step.number == loop + 1 and is_first:
+            if self.flow.axis.first_of(step.number) == loop + 1 and is_first:
                 char = "╭"
             elif step.number == len(self.flow.trace):
                 char = "╰"

@@ -21,7 +21,7 @@ function messageWords(rule, { text, from, to }) {
   return rule.kind === "fault" ? `on ${words}` : words;
 }
 function changes(old, now) {
-  return about.variables.flatMap(([title, of, isNetwork], k) => isNetwork ? [] : differences(of, old[k], now[k], title));
+  return about.variables.flatMap(([title, of, isHidden], k) => isHidden ? [] : differences(of, old[k], now[k], title));
 }
 function replay({ initial, steps }) {
   if (!about.initial[initial]) throw new Error(`there is no initial state ${initial}`);
@@ -34,6 +34,7 @@ function replay({ initial, steps }) {
     if (found.after) run.states.push(found.after), run.bases.push(found.next);
     else run.fault = found.fault;
   });
+  if (about.rules.some((rule) => rule.time)) addTimes(run);
   return run;
 }
 /* Return how a run ends: in a model error, a violation, or a repeated state. */
@@ -80,7 +81,7 @@ const questions = {
     const run = replay(asked), arrows = arrowsOf(run), ending = endingOf(run);
     const methods = about.rules.map((rule) => rule.source);
     const data = {
-      steps: run.steps.map((step) => ({ words: step.words, kind: step.rule.kind === "fault" ? "fault" : "", doc: step.rule.doc, events: step.events, fault: step.fault, source: methods[step.one.r] ? [[step.one.r, []]] : [] })),
+      steps: run.steps.map((step) => ({ words: step.words, kind: step.rule.kind === "fault" ? "fault" : "", doc: step.rule.doc, events: step.events, fault: step.fault, time: step.time, merged: step.merged, source: methods[step.one.r] ? [[step.one.r, []]] : [] })),
       table: tableOf(run),
       messages: arrows.map((one) => ({ from: party(one.from)[1], to: party(one.to)[1], text: one.text, network: about.networks.length > 1 ? about.networks[one.net].name : "", start: one.doubled || one.sent, end: one.end, title: titleOf(one) })),
       methods, ending: ending.startsWith("✗") ? "" : ending,

@@ -91,3 +91,13 @@ function loopStart({ states, fault }) {
   const found = fault ? -1 : states.findIndex((state, k) => k < states.length - 1 && state.every((value, at) => value === last[at]));
   return found < 0 ? undefined : found;
 }
+/* Give each step its time, and merge ticks in a row into the last one, as semantics/traces/time_axis.py does. */
+const isTick = (step) => step?.rule.time > 0 && step.rule.kind !== "fault";
+function addTimes(run) {
+  const loop = loopStart(run);
+  run.steps.forEach((step, k) => {
+    step.time = (k ? run.steps[k - 1].time : 0) + step.rule.time;
+    if (!isTick(step) || !isTick(run.steps[k + 1]) || k + 1 === loop) return;
+    step.merged = step.changes.every(([, , now]) => now !== "0") && about.parties.every((_, lane) => leads(lane, step.state) === leads(lane, step.after));
+  });
+}

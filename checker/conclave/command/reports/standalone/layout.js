@@ -1,8 +1,10 @@
 /* Diagram layout, as in command/reports/sequence/layout.py: lanes shrink to the available width, and rows grow until all labels fit.
    It is repeated here because runs that users build in the browser never reach Python. */
-const SIZES = { gutter: 58, row: 44, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
+const SIZES = { gutter: 58, row: 44, time: 28, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
 const short = (text, most) => text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 1))}…`;
 const boxWords = (step) => step.one.words ?? [step.rule.name, step.one.v.filter((_, k) => step.taken ? k > 1 : k !== step.one.about).join(", ")].filter((text) => text).join(" ");
+const acrossWords = (step) => isTick(step) ? `time ${step.time}` : `${step.rule.time ? `time ${step.time}: ` : ""}${boxWords(step)}`;
+const rowHeight = (step) => step.merged ? 0 : isTick(step) ? SIZES.time : SIZES.row;
 /* Return the lanes to draw: all of them or, if space is short, only those with events. */
 function lanesOf(run, arrows, spans, room) {
   const all = about.parties.map((_, lane) => lane), busy = new Set(spans.map(([lane]) => lane));
@@ -24,7 +26,7 @@ function layoutOf(run, arrows, room) {
   const wanted = Math.min(longest(run.steps.map(boxWords), 6), 19) * SIZES.boxLetter / 2 + (longest(arrows.map((one) => one.text), 0) + 6) * LETTER + 40;
   const spacing = Math.max(Math.min(wanted, (room - gutter - edge) / columns, 320), 76), cutX = gutter + spacing * columns;
   const flow = { run, arrows, leading, down, paused, lanes, cuts, spacing, cutX, width: cutX + edge };
-  const heights = [SIZES.top, ...run.steps.map(() => SIZES.row)];
+  const heights = [SIZES.top, ...run.steps.map(rowHeight)];
   for (let left = 3; ; left--) {
     const layout = arranged(flow, heights, !left);
     if (!layout.crowded.size || !left) return layout;
@@ -37,7 +39,7 @@ function arranged(flow, heights, mayHide) {
   const tops = [0], crowded = new Set(), width = spacing - 10;
   for (const height of heights) tops.push(tops[tops.length - 1] + height);
   const bottom = tops[tops.length - 1] + tail, x = (lane) => gutter + spacing * (Math.max(lanes.indexOf(lane), 0) + .5);
-  const y = (number) => tops[number] + (number ? SIZES.row : SIZES.top) / 2;
+  const y = (number) => tops[number] + (number ? rowHeight(run.steps[number - 1]) : SIZES.top) / 2;
   const extent = (first, last) => [first ? y(first) : 0, last >= run.states.length - 1 ? bottom : y(last + 1)];
   const ground = new Ground([gutter, 0, cutX, bottom], lanes.map(x));
   const boxes = run.steps.map((step, k) => boxOf(step, k + 1));
@@ -52,9 +54,11 @@ function arranged(flow, heights, mayHide) {
     ground.areas.push(around(path[path.length - 1], one.fate === "received" ? 1.4 : 5));
   }
   run.steps.forEach((step, k) => {
-    if (boxes[k] || step.rule.action !== "method") return;
+    if (boxes[k] || step.merged || step.rule.action !== "method") return;
     const at = y(k + 1), places = lanes.slice(1).map((lane) => x(lane) - spacing / 2).concat(Array.from({ length: Math.floor((cutX - gutter) / 20) }, (_, j) => gutter + j * 20));
-    const labels = places.map((place) => label([short(boxWords(step), Math.max(30, Math.floor((cutX - gutter - 30) / LETTER)))], place, at + 4, "middle")), found = ground.place(labels, mayHide);
+    const labels = places.map((place) => label([short(acrossWords(step), Math.max(30, Math.floor((cutX - gutter - 30) / LETTER)))], place, at + 4, "middle"));
+    if (isTick(step)) labels.unshift(label([acrossWords(step)], gutter + 1, at + 4));
+    const found = ground.place(labels, mayHide);
     ground.draw([[gutter, at], [cutX, at]]);
     if (!found) crowded.add(k + 1);
     across.push({ step, number: k + 1, y: at, label: { ...(found || labels[0]), hides: found?.hides || boxWords(step).includes("|") } });
@@ -89,7 +93,7 @@ function arranged(flow, heights, mayHide) {
   /* Return the box of a step on its lane. It shrinks to a dot if a message from another lane needs the space. */
   function boxOf(step, number) {
     const lane = about.parties.length ? step.one.lane ?? null : 0;
-    if (step.rule.action !== "method" || lane === null) return null;
+    if (step.rule.action !== "method" || lane === null || isTick(step)) return null;
     const begins = (spans) => spans.some(([at, first]) => at === lane && first === number);
     const sign = begins(leading) ? "star" : begins(down) ? "down" : step.after ? "" : "error-sign", more = sign ? SIZES.sign : 0;
     const most = Math.min(Math.floor((spacing - 8 - more) / SIZES.boxLetter), 19), full = boxWords(step);

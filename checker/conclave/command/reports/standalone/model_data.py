@@ -25,11 +25,14 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Step
+from conclave.language.timeouts.expansion import slow_link
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, parties, party_types
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.executed_lines import method_source
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.shown_variables import shown_variables
+from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
@@ -191,9 +194,7 @@ class ModelData:
             "cells": cell_encodings(system),
             "large": any(getattr(system.cells[n].leaf, "high", 0) >= 1 << 31 for n in system.variable_cells),
             "whole": [slots[n] if n in slots else [self._constant(n)] for n in range(len(system.cells))],
-            "variables": [
-                [printable(name), type_json(typ), name in model.networks] for name, typ in model.variables.items()
-            ],
+            "variables": self._variables(),
             "columns": table.columns,
             "rows": [self._row(row, table) for row in rows],
             "parties": [[node_name(model, party), short_node_name(model, party)] for party in self.parties],
@@ -209,6 +210,13 @@ class ModelData:
             "verdicts": [simulator.verdict_json(verdict, verdict.scope) for verdict in self.verdicts],
         }
 
+    def _variables(self) -> list[list[Any]]:
+        """Return the label and type of each variable, and whether its changes are hidden."""
+        variables = [[name, type_json(typ), True] for name, typ in self.model.variables.items()]
+        for number, name, label, typ in shown_variables(self.model):
+            variables[number] = [printable(label), type_json(typ), name in self.model.networks]
+        return variables
+
     def _process_rows(self, table: StateTable) -> list[TableRow]:
         """Return a row for each process of a program, and none for the variables of its environment."""
         cells = (cell for row in table.rows if row.name == "actor" for cell in row.cells)
@@ -222,6 +230,7 @@ class ModelData:
             "doc": "" if Traits.of(self.model).has_timeline else doc_summary(rule.doc),
             "action": rule.action.value,
             "stays": rule.is_delivery_optional,
+            "time": time_taken(self.model, rule),
             "beside": [is_checked_if_enabled(rule, scope) for scope in (Scope.QUIESCENT, Scope.STUCK)],
             "source": self._source(rule),
         }
@@ -261,6 +270,8 @@ class ModelData:
         block = self.system.block_of(instance.label)
         texts = [printable(str(argument)) for argument in instance.arguments]
         values = [printable(a.type.show(a.value)) for a in instance.arguments]
+        if rule.function is slow_link:
+            values[0] = f"from {values[0]}"
         about = None if rule.subject is None else self._lane(instance.arguments[rule.subject].value)
         step = {"r": instance.rule, "a": texts, "v": values, "lane": about, "about": rule.subject}
 

@@ -1,0 +1,182 @@
+"""Says what the timers of a model with durations contribute to a counterexample.
+
+Each sentence states a fact about the run, which the interpreter has checked: a timer that never expires, one that just
+beats a message, or several that expire in lockstep.
+"""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import combinations
+
+from conclave.base.errors import ModelFault
+from conclave.checking.timing.unordered import is_heartbeat, is_random
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.data.types import Plain
+from conclave.language.election import Election
+from conclave.language.model import State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.language.timeouts.clock import RuleTimer
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.time_axis import TimeAxis
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import node_name
+
+
+def describe_race(trace: Trace) -> str:
+    """Return the most telling sentence about the timers of a run, or ""."""
+    with suppress(ModelFault):  # a view that fails only costs the sentence
+        return next(_TimedRun(trace).sentences(), "")
+    return ""
+
+
+def remedy_for_lockstep(trace: Trace) -> str:
+    """Say why nothing ends the ties in a loop without a leader; empty if it has none."""
+    with suppress(ModelFault):
+        return _TimedRun(trace).remedy_for_ties()
+    return ""
+
+
+class _TimedRun:
+    def __init__(self, trace: Trace) -> None:
+        self._trace = trace
+        self._model = trace.model
+        self._interpreter = Interpreter(trace.model)
+        assert self._interpreter.clocked is not None
+        self._moment = self._interpreter.clocked.moment
+        self._clock = self._interpreter.clocked.clock
+        self._times = TimeAxis(trace).times
+
+        self._loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
+        # In a finite run, the last expiry is the closest to the violation.
+        steps = (step for step in self._loop or trace.steps[::-1] if step.rule.expiry not in (None, Expiry.EARLY))
+        timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
+        self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
+
+    def sentences(self) -> Iterator[str]:
+        if self._trace.loop_start is None:
+            yield from self._due_resignations()
+        together = "at most one latency apart" if self._clock.latency else "in the same instant"
+        for first, second in self._ties():
+            yield f"In every round, {first.step} and {second.step} expire {together}."
+        yield from self._lost_races()
+        yield from self._desertions()
+        if self._is_leaderless_loop():
+            yield from self._endless_restarts()
+
+    def _leaders(self, state: State) -> list[Plain]:
+        if not isinstance(self._model, Election):
+            return []
+        return list(
+            self._interpreter.evaluate(lambda m: [i for i in m.Node if m.is_alive(i) and m.is_leader(i)], state)
+        )
+
+    def _is_leaderless_loop(self) -> bool:
+        return bool(self._loop) and not any(self._leaders(step.before) for step in self._loop)
+
+    def _after(self, state: State, step: Step) -> State | None:
+        outcome = self._interpreter.perform(state, step)
+        return None if outcome is None else outcome.state
+
+    def _due(self, state: State) -> Iterator[tuple[RuleTimer, State]]:
+        """Yield the timers that must expire in this instant, each with the state after that."""
+        now = self._moment(state)
+        for timer in self._clock.timers.values():
+            if timer.timeout.has_deadline and now.waited(timer) >= now.duration(timer).longest:
+                after = self._after(state, Step(timer.timeout.rule.name, timer.draws[0]))
+                if after is not None:
+                    yield timer, after
+
+    def _describe_expiry(self, step: TraceStep, timer: RuleTimer) -> str:
+        waited = self._moment(step.before).waited(timer) * self._clock.resolution
+        return f"In step {step.number}, {_name(timer)} expires after {waited}"
+
+    def _due_resignations(self) -> Iterator[str]:
+        last = self._trace.states[-1]
+        for timer, after in self._due(last):
+            if 0 < len(self._leaders(after)) < len(self._leaders(last)):
+                yield f"At time {self._times[-1]}, {_name(timer)} is due, too, but may come last in that instant."
+
+    def _lost_races(self) -> Iterator[str]:
+        """Describe the timers that a message of the same instant would have stopped or restarted."""
+        for step, timer in self._expiries:
+            has_waited = self._moment(step.before).waited(timer) > 0
+            if not has_waited or step.rule.is_clocked_tie or is_heartbeat(self._model, step):
+                continue
+            expiry = self._describe_expiry(step, timer)
+            for sender in self._resetting_senders(step.before, timer):
+                yield f"{expiry}, while a message from {sender} that would stop or restart it is in transit."
+            for other, after in self._due(step.before):
+                is_peer = other.timeout is timer.timeout or other.process == timer.process
+                if not is_peer and any(self._resetting_senders(after, timer)):
+                    yield f"{expiry}, in the very instant in which {_name(other)} is due to stop or restart it."
+
+    def _resetting_senders(self, state: State, timer: RuleTimer) -> Iterator[str]:
+        handlers = [rule for rule in self._model.rules if rule.kind is RuleKind.RECEIVE]
+        for delivery in self._interpreter.steps(state, handlers):
+            after = self._after(state, delivery)
+            if after is not None and not self._moment(after).waited(timer):
+                yield node_name(self._model, delivery.arguments[1].value)
+
+    def _desertions(self) -> Iterator[str]:
+        """Describe the timers by which a node gives up a live leader."""
+        if getattr(type(self._model), "leader_of", None) is Election.leader_of:
+            return
+        for step, timer in self._expiries:
+            leaders = [leader for leader in self._leaders(step.before) if leader != step.actor]
+            if not leaders or timer.node is None or step.state is None:
+                continue
+            before, after = (self._followed(state, step.actor) for state in (step.before, step.state))
+            if before in leaders and after != before:
+                leader = node_name(self._model, before)
+                yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
+
+    def _followed(self, state: State, node: Plain) -> Plain:
+        return self._interpreter.evaluate(lambda m: m.leader_of(node), state)
+
+    def _endless_restarts(self) -> Iterator[str]:
+        expiring = {self._clock.timer_of(step.rule, step.step.arguments) for step in self._loop}
+        for timer in self._clock.timers.values():
+            if timer in expiring or not all(self._moment(step.before).runs(timer) for step in self._loop):
+                continue
+            for step in self._loop:
+                assert step.state is not None
+                if self._moment(step.state).waited(timer) < self._moment(step.before).waited(timer):
+                    yield f"In every round, step {step.number} restarts {_name(timer)}, which thus never expires."
+
+    def _ties(self) -> Iterator[tuple[TraceStep, TraceStep]]:
+        """Yield the expiries of two processes in a loop without a leader, of which neither need know of the other."""
+        if not self._is_leaderless_loop():
+            return
+        period = self._times[-1] - self._times[self._loop[0].number - 1]
+        for first, second in combinations((step for step, _ in self._expiries if step.sent), 2):
+            distance = self._times[second.number] - self._times[first.number]
+            is_close = min(distance, period - distance) <= self._clock.latency * self._clock.resolution
+            if is_close and first.actor != second.actor:
+                yield first, second
+
+    def remedy_for_ties(self) -> str:
+        tied = {step.number for tie in self._ties() for step in tie}
+        expiries = [(step, timer) for step, timer in self._expiries if step.number in tied]
+        fixed = [(step, timer) for step, timer in expiries if not self._moment(step.before).is_random(timer)]
+        if not fixed:
+            return ""
+
+        step, timer = fixed[0]
+        name = step.rule.method
+        resolution = self._clock.resolution
+        shortest, longest = (ticks * resolution for ticks in self._moment(step.before).duration(timer))
+        latency = self._clock.latency * resolution
+        wider = longest if longest - shortest > latency else shortest + max(shortest, latency + resolution)
+
+        problem = "in the loop, nodes time out together again and again, as in a split vote"
+        if len(fixed) < len(expiries):
+            problem += "; ties stop only if both timeouts are random"
+        if is_random(self._model, step.rule):
+            narrow = f"its range, {shortest} to {longest}, is no wider than the latency, {latency}"
+            return f"{problem}. {name} has random=True, but {narrow}; widen it, as in after=({shortest}, {wider})"
+        return f"{problem}. To let chance end that, give {name} after=({shortest}, {wider}), random=True"
+
+
+def _name(timer: RuleTimer) -> str:
+    return str(Step(timer.timeout.rule.name, timer.arguments))

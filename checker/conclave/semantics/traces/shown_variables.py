@@ -1,0 +1,49 @@
+"""The variables of a model as reports show them. Of the clock, that is only how long each timer has waited."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from conclave.language.data.types import IntType, MapType, Plain, Type
+from conclave.language.model import Model
+from conclave.language.timeouts.clock import clock_of
+
+
+class ShownVariable(NamedTuple):
+    """``number`` is the variable's place in a state. ``label`` and ``type`` are those for the reader."""
+
+    number: int
+    name: str
+    label: str
+    type: Type
+
+
+@dataclass(frozen=True)
+class _Time(IntType):
+    """A number of ticks, which is shown in the author's unit."""
+
+    resolution: int
+
+    def show(self, value: Plain) -> str:
+        return str(value * self.resolution)
+
+
+def shown_variables(model: Model) -> Iterator[ShownVariable]:
+    clock = clock_of(model)
+    timeouts = {} if clock is None else {timeout.waited: timeout for timeout in clock.timeouts.values()}
+    for number, (name, typ) in enumerate(model.variables.items()):
+        if clock is None or name not in clock.variables:
+            yield ShownVariable(number, name, name, typ)
+        elif name in timeouts and timeouts[name].has_deadline:
+            yield ShownVariable(number, name, f"waited for {timeouts[name].rule.name}", _as_time(typ, clock.resolution))
+
+
+def clock_names(model: Model) -> frozenset[str]:
+    clock = clock_of(model)
+    return frozenset(() if clock is None else clock.variables)
+
+
+def _as_time(typ: Type, resolution: int) -> Type:
+    if isinstance(typ, MapType):
+        return MapType(typ.domain, _as_time(typ.element_type, resolution))
+    return _Time(0, typ.size - 1, resolution)

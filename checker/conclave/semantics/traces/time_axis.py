@@ -1,0 +1,63 @@
+"""The time of each step of a run with durations, in the author's unit. Reports show ticks in a row as one."""
+
+from itertools import accumulate, pairwise
+
+from conclave.language.model import Model, Rule
+from conclave.language.rules import Timing
+from conclave.language.timeouts.clock import clock_of
+from conclave.semantics.traces.trace import Trace, TraceStep
+
+
+def time_taken(model: Model, rule: Rule) -> int:
+    """Return the real time that passes in a step. A clock that gains a tick takes none."""
+    clock = clock_of(model)
+    if clock is None or rule.timing is not Timing.TICK or rule.name == "gain_tick":
+        return 0
+    return clock.resolution
+
+
+class TimeAxis:
+    """For a model without durations, the axis is empty.
+
+    times: the time after each step, by number; that of the initial state is 0.
+    ticks: the numbers of the steps in which only time passes.
+    merged: those of them for which the next tick stands, too.
+    """
+
+    def __init__(self, trace: Trace) -> None:
+        taken = [time_taken(trace.model, step.rule) for step in trace]
+        self.times = () if clock_of(trace.model) is None else tuple(accumulate(taken, initial=0))
+
+        ticks = [step for step, time in zip(trace, taken, strict=True) if time and not step.is_fault_of_environment]
+        self.ticks = frozenset(step.number for step in ticks)
+        in_a_row = (step for step, following in pairwise(ticks) if following.number == step.number + 1)
+        self.merged = frozenset(step.number for step in in_a_row if not _is_notable(trace, step))
+
+    def label(self, step: TraceStep, text: str) -> str:
+        """Return "time 150" for a tick. Any other step keeps its ``text``, with the time if that has passed."""
+        if not self.times or self.times[step.number] == self.times[step.number - 1]:
+            return text
+        time = f"time {self.times[step.number]}"
+        return time if step.number in self.ticks else f"{time}: {text}"
+
+    def first_of(self, number: int) -> int:
+        """Return the number of the first step for which the row of a step stands."""
+        while number - 1 in self.merged:
+            number -= 1
+        return number
+
+
+def _is_notable(trace: Trace, tick: TraceStep) -> bool:
+    """A tick keeps its row if a loop follows, or if a ``Timer`` expires, changes who leads, or is to be shown."""
+    changes = (trace.choice.shows(change.variable, by_default=change.after == "0") for change in tick.changes)
+    return tick.number == trace.loop_start or any(changes) or _changes_leaders(trace, tick)
+
+
+def _changes_leaders(trace: Trace, tick: TraceStep) -> bool:
+    assert tick.state is not None  # another tick follows
+    try:
+        return any(
+            trace.view(tick.before, "is_leader", i) != trace.view(tick.state, "is_leader", i) for i in trace.nodes
+        )
+    except Exception:
+        return False  # A broken view must not prevent the trace from being shown.
