@@ -224,15 +224,15 @@ def test_two_leaders_are_no_reason_to_disclaim_recovery(tmp_path):
     assert not any("all_but" in note for note in run.notes)
 
 
-def test_a_crashed_leader_that_all_still_follow_is_told_of_suspects(tmp_path):
+def test_a_crashed_leader_that_all_still_follow_is_told_of_heartbeats(tmp_path):
     def notes(text):
         file = tmp_path / f"vote{len(text)}.py"
         file.write_text(text.replace("< 3", "< 2"))
         run = check(find_model(str(file)), engine="explorer", properties=["recovery"], n=3, crashes=1, early_timeouts=0)
-        return [note for note in run.notes if "self.suspects(i, j)" in note]
+        return [note for note in run.notes if "restart_timer on each heartbeat" in note]
 
     (note,) = notes(TERMS)
-    assert note.index("suspects") < note.index("all_but")
+    assert note.index("heartbeat") < note.index("all_but")
     assert not notes(TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))"))
 
 

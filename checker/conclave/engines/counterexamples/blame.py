@@ -24,6 +24,7 @@ from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name
 
@@ -387,6 +388,7 @@ class BlameAnalysis:
         run = self.counterfactual.replay_with(Intervention(without=frozenset({crash.number})))
         replayed = {point.number: point.step for point in run or ()}
         later = [step for step in self.trace.steps[crash.number :] if step.actor != party]
+        later = [step for step in later if not time_taken(self.trace.model, step.rule)]
         return run is not None and all(replayed.get(step.number) == step.step for step in later)
 
     def _is_loss_sufficient(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:

@@ -1,0 +1,88 @@
+"""What *Why* and the notes say of a model with durations is true, and following their advice works."""
+
+import re
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.checking.timing.test_without_durations import RIVALS, explore
+from tests.random_cases import cases
+
+STANDBY = """
+class Standby(Election):
+    claims = ("uniqueness",)
+    n = Param(2)
+    leader = Map(Election.Node, Election.Node)
+    net = Network(Election.Node, carries=None)
+
+    {decorator}
+    def beat(self, i):
+        when(i == 0)
+        {bound}
+        self.net.send(0, 1, None)
+
+    @timeout(i=Election.Node, after={silence})
+    def take_over(self, i):
+        when(self.leader[i] != i)
+        self.leader[i] = i
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        {on_beat}
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+
+
+def standby(period, silence, restarts=True, bound="", decorator=None):
+    decorator = decorator or f"@timeout(i=Election.Node, after={period})"
+    on_beat = "restart_timer(self.take_over, i)" if restarts else "pass"
+    return STANDBY.format(decorator=decorator, silence=silence, bound=bound, on_beat=on_beat)
+
+
+@settings(max_examples=cases(12), derandomize=True)
+@given(st.sampled_from([10, 30]), st.sampled_from([0, 10]), st.sampled_from([0, 20]), st.booleans())
+def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period, latency, margin, restarts):
+    silence = period + latency + margin
+    why = explore(standby(period, silence, restarts), latency=latency).violated["uniqueness"].why
+    assert ("needs 1 slow link; the property holds with slow_links=0" in why) == (restarts and margin > 0)
+    assert (f"take_over(i=1) expires after {silence}," in why) == (restarts and margin == 0)
+    assert ("has not restarted it" in why) == (not restarts)
+    assert "prompt" not in why and "no order" not in why
+
+
+@pytest.mark.parametrize(
+    ("duration", "latency", "problem"),
+    [("40", 0, "To let chance"), ("(40, 60)", 0, "To let chance"), ("(40, 50), random=True", 10, "no wider than")],
+)
+def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency, problem):
+    def rivals(arguments):
+        source = re.sub(r"random=\{\w+\}", f"after={arguments}", RIVALS).format(processes="Election.Node")
+        return explore(source, latency=latency, slow_links=0, properties="termination")
+
+    run = rivals(duration)
+    (note,) = [note for note in run.notes if problem in note]
+    assert "strong" not in run.violated["termination"].why and "would hold" not in run.violated["termination"].why
+    assert rivals(re.search(r"after=(\(.*?\))", note)[1] + ", random=True").holds
+
+
+@pytest.mark.parametrize(
+    ("decorator", "advice"),
+    [("@rule(i=Election.Node)", "while beat is enabled; prompt=True"), ("@timeout(i=Election.Node)", "no order")],
+)
+def test_a_step_that_time_overtakes_is_named(decorator, advice):
+    source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator=decorator)
+    assert advice in explore(source, slow_links=0).violated["uniqueness"].why
+
+
+@pytest.mark.soundness
+@settings(max_examples=cases(8), derandomize=True)
+@given(st.integers(1, 3), st.sampled_from([60, 5]))
+def test_a_bound_on_a_link_does_not_hide_a_slow_link(room, silence):
+    verdict = explore(standby(1, silence, bound=f"within(self.net.count(0, 1) < {room})")).verdict("uniqueness")
+    assert verdict.outcome.value == "violated" or "time stops" in verdict.reason
