@@ -16,7 +16,7 @@ from conclave.engines.every_n.translation.operators import special_method
 from conclave.engines.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
 from conclave.semantics.interpreter.rebinder import Rebinder
-from conclave.semantics.traces.widened_model import _arguments_of_within
+from conclave.semantics.traces.widened_model import arguments_of_within
 from conclave.systems.actors.line_tracer import lines_of, user_functions
 from conclave.systems.actors.predicates import truth_of
 
@@ -279,7 +279,7 @@ def test_a_bound_is_read_to_its_end():
         within(self.first and any(flag for flag in self.flags) and self.term <= self.last)
         self.other()
 
-    (names,) = _arguments_of_within(step)
+    (names,) = arguments_of_within(step)
     assert "last" in names and "other" not in names
 
 

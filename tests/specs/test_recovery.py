@@ -306,12 +306,16 @@ def successors(graph: Graph, state: int, among: set[int]) -> set[int]:
     return found
 
 
-def endings(graph: Graph) -> list[set[int]]:
+def endings(graph: Graph, start: int = 0) -> list[set[int]]:
     """Return each set of states that a run can visit infinitely often."""
     everything = set(range(STATES))
-    reachable = {0} | successors(graph, 0, everything)
+    reachable = {start} | successors(graph, start, everything)
     subsets = (set(states) for size in range(1, STATES + 1) for states in combinations(reachable, size))
     return [states for states in subsets if all(successors(graph, state, states) == states for state in states)]
+
+
+def leads_alone(leader: int, view: tuple[int, ...], cuts: set[tuple[int, int]]) -> bool:
+    return [i for i in range(NODES) if view[i] == i and (min(i, leader), max(i, leader)) not in cuts] == [leader]
 
 
 def is_established(leader: int, view: tuple[int, ...], cuts: set[tuple[int, int]]) -> bool:
@@ -329,7 +333,7 @@ def test_engines_agree_with_the_definition(
     def recovers(states: set[int]) -> bool:
         if has_followers:
             return any(all(is_established(i, views[state], cuts) for state in states) for i in range(NODES))
-        return any(views[state][i] == i for state in states for i in range(NODES))
+        return any(leads_alone(i, views[state], cuts) for state in states for i in range(NODES))
 
     expected = Outcome.HOLDS if all(map(recovers, endings(graph))) else Outcome.VIOLATED
     model = election_of(graph, views, cuts, has_followers)

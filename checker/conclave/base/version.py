@@ -1,3 +1,8 @@
 """The version of Conclave. The package metadata, ``--version`` and stored files take it from here."""
 
 VERSION = "0.9.0"
+
+
+def version_key(version: str) -> list[int]:
+    """Return what versions are ordered by. The empty text comes first."""
+    return [int(part) for part in version.split(".") if part]

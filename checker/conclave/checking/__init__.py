@@ -8,6 +8,7 @@ every command asks about a configuration. A check goes this way:
 3. ``verdicts/`` makes verdicts of its findings, ``quantitative/`` adds bounds and probabilities, and ``hints/`` advice.
 4. Before *holds*, ``beyond/`` looks past the horizon, and ``timing/`` tries more early timeouts.
    ``knowledge/`` names what the steps read of other nodes.
+   ``second_opinion.py`` has the explorer test the temporal proofs of other engines.
 5. After *violated*, ``shared_counterexamples.py`` lets the run refute further properties, ``shrinking/`` rids it of
    needless faults and steps, and ``saved/`` writes it to a file, or replays such a file in a changed model.
 

@@ -19,6 +19,7 @@ from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
+from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
@@ -71,6 +72,7 @@ def _check_up_to_horizon(request: Request, name: str, scouts: Scouts) -> Run:
         result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
 
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
+    result = with_second_opinion(request, result, _explore)
     result = Checker.of(result.model).explain_growth(result)
     return _add_hints(request, result)
 
@@ -84,7 +86,7 @@ def _dispatch_beside(scouts: Scouts, request: Request, name: str) -> Run:
 def _account_for_timing(request: Request, result: Run) -> Run:
     from conclave.checking.timing.assumptions import name_timing, notes_on_first_budget
     from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
-    from conclave.checking.timing.starvation import without_starving_loops
+    from conclave.checking.timing.starvation import withhold_if_starved, without_starving_loops
 
     def check(other: Request, engine: str) -> Run:
         with Scouts(other) as scouts:
@@ -92,7 +94,8 @@ def _account_for_timing(request: Request, result: Run) -> Run:
 
     result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
     result, covered = check_more_early_timeouts(request, result, check)
-    return name_timing(request, without_starving_loops(result), covered)
+    result = withhold_if_starved(request, without_starving_loops(result), covered, check)
+    return name_timing(request, result, covered)
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:

@@ -15,10 +15,18 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.is_file import is_file
 from conclave.checking.adapters.bdd.engine import require_bdd_library
+from conclave.checking.adapters.every_n.model_errors import find_failed_assertion
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
 from conclave.checking.timing.assumptions import timing_assumptions
+from conclave.checking.timing.starvation import (
+    NONE_STARVES,
+    is_unfinished,
+    search_starvation,
+    shows_starvation,
+    starved,
+)
 from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
@@ -39,6 +47,7 @@ from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.expansion import is_timed
@@ -87,9 +96,22 @@ def check_certificate(
 
     budget = Limits(seconds, needs_cvc5=needs_cvc5)
     check = _check_proof(text, title, origin, model, budget)
+    if check.accepted and title in (INVARIANT, DIAGRAMS):  # the others are about runs, or about any timing
+        check = _unless_starved(
+            check, Request(model, properties=[origin.property], deadline=Deadline(budget.remaining))
+        )
     if check.accepted:
         return origin, _require_coverage(check, model, origin.property, budget)
     return origin, _check_as_superseded(text, title, origin, model, budget) or check
+
+
+def _unless_starved(check: CertificateCheck, request: Request) -> CertificateCheck:
+    if not is_timed(request.model) or budget_of(request.model) == UNLIMITED or request.selection.temporal:
+        return check
+    found = search_starvation(request, dispatch)
+    if found is None or is_unfinished(found):
+        return replace(check, reason=f"{check.reason}; assumed: {NONE_STARVES.text}")
+    return CertificateCheck(False, starved(found).reason) if shows_starvation(found) else check
 
 
 def _check_as_superseded(
@@ -123,6 +145,9 @@ def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model
 
         return check_bdd_certificate(text, model, origin, budget)
 
+    error = find_failed_assertion(Request(model, deadline=Deadline(budget.remaining)))
+    if error is not None:
+        return CertificateCheck(False, f"the proof covers only runs without a model error, but: {error.reason}")
     with session():
         if title == TERMINATION_TITLE:
             prop = _termination_property(origin, model)

@@ -10,12 +10,25 @@ from itertools import combinations
 
 from conclave.base.errors import Disabled
 from conclave.checking.beyond.linear_numbers import MixedLines, NotLinear, Validity, linear
-from conclave.language.data.types import IntType, Type
+from conclave.language.data.types import (
+    BagType,
+    FifoType,
+    IntType,
+    MapType,
+    OptionalType,
+    Plain,
+    RecordType,
+    SetType,
+    Type,
+)
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.results.scope_text import belongs_to_environment
+
+Place = tuple[int, ...]
+"""The index of an argument, and those of the nested fields that lead to a number."""
 
 _MAX_EXECUTIONS = 64
 """A step whose guards have more cases than this may be enabled."""
@@ -47,29 +60,65 @@ def chooses_among_growing(lifted: Model, state: State, rules: Iterable[Rule]) ->
     return False
 
 
+def rules_that_choose_collections(lifted: Model, rules: Iterable[Rule]) -> list[str]:
+    """Return those with a collection of numbers in a parameter, of which ``runs_out_of_choices`` knows nothing."""
+
+    def has_collection(typ: Type) -> bool:
+        if isinstance(typ, RecordType):
+            return any(map(has_collection, typ.types))
+        if isinstance(typ, OptionalType):
+            return has_collection(typ.element_type)
+        return not isinstance(typ, IntType) and _has_numbers(lifted, typ)
+
+    return [rule.name for rule in rules if any(has_collection(parameter.type) for parameter in rule.parameters)]
+
+
 def _last_choices(
     interpreter: Interpreter, state: State, rules: Iterable[Rule]
-) -> Iterator[tuple[Step, dict[int, int]]]:
-    """Yield each step with each set of its arguments that end their ranges: their places, and their next values."""
+) -> Iterator[tuple[Step, dict[Place, int]]]:
+    """Yield each step with each set of its numbers that end their ranges: their places, and their next values."""
     for rule in rules:
-        numbers = {p.name: p.type for p in rule.parameters if _is_number(interpreter.model, p.type)}
-        if not numbers or belongs_to_environment(rule):
+        names = {parameter.name for parameter in rule.parameters if _has_numbers(interpreter.model, parameter.type)}
+        if not names or belongs_to_environment(rule):
             continue
         for step in interpreter.steps(state, [rule]):
-            named = ((k, argument) for k, argument in enumerate(step.arguments) if argument.name in numbers)
-            last = [(k, a.value + 1) for k, a in named if not a.type.contains(a.value + 1)]
+            named = ((k, argument) for k, argument in enumerate(step.arguments) if argument.name in names)
+            last = [end for k, a in named for end in _ends(interpreter.model, a.type, a.value, (k,))]
             for count in range(1, len(last) + 1):
                 yield from ((step, dict(chosen)) for chosen in combinations(last, count))
 
 
-def _is_number(lifted: Model, typ: Type) -> bool:
+def _ends(lifted: Model, typ: Type, value: Plain, place: Place) -> Iterator[tuple[Place, int]]:
+    """Yield the numbers in a value that end their ranges, apart from those in collections."""
+    if value is None or not _has_numbers(lifted, typ):
+        return
+    if isinstance(typ, OptionalType):
+        yield from _ends(lifted, typ.element_type, value, place)
+    elif isinstance(typ, RecordType):
+        for k, part in enumerate(typ.types):
+            yield from _ends(lifted, part, value[k], (*place, k))
+    elif isinstance(typ, IntType) and not typ.contains(value + 1):
+        yield place, value + 1
+
+
+def _with_number(value: Plain, path: Place, number: int) -> Plain:
+    if not path:
+        return number
+    return tuple(_with_number(part, path[1:], number) if k == path[0] else part for k, part in enumerate(value))
+
+
+def _has_numbers(lifted: Model, typ: Type) -> bool:
+    if isinstance(typ, RecordType):
+        return any(_has_numbers(lifted, part) for part in typ.types)
+    if isinstance(typ, OptionalType | SetType | MapType | BagType | FifoType):
+        return _has_numbers(lifted, typ.element_type)
     if type(typ) is not IntType:
         return False
     nodes = node_type(lifted)
     return not isinstance(nodes, IntType) or (nodes, nodes.size_name) != (typ, typ.size_name)
 
 
-def _is_ever_enabled(interpreter: Interpreter, state: State, step: Step, starts: Mapping[int, int]) -> bool:
+def _is_ever_enabled(interpreter: Interpreter, state: State, step: Step, starts: Mapping[Place, int]) -> bool:
     """Try all values from ``starts`` on for the arguments at these places. Raise ``NotLinear`` if that fails."""
     pending = [dict(starts)]
     for corner in pending:  # The list grows during the loop.
@@ -78,7 +127,9 @@ def _is_ever_enabled(interpreter: Interpreter, state: State, step: Step, starts:
         validities = {place: Validity() for place in corner}
         arguments = list(step.arguments)
         for place, start in corner.items():
-            arguments[place] = replace(arguments[place], value=linear(start, 1, validities[place]))
+            argument = arguments[place[0]]
+            value = _with_number(argument.value, place[1:], linear(start, 1, validities[place]))
+            arguments[place[0]] = replace(argument, value=value)
         if type(interpreter.obstacle(state, Step(step.rule, tuple(arguments)))) is not Disabled:
             return True
 

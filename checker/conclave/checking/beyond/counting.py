@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
+from conclave.base.version import version_key
 from conclave.checking.beyond.errands import Census
 from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.number_flow import Flow, countable_flows
@@ -26,6 +27,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import early_timeouts_suffix
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -39,6 +41,7 @@ class Counted:
     ranges: the sizes that extend the replaced ranges in a lifted model.
     counterexamples: runs of the copy, by property. They count only once the lifted model has repeated them.
     holding: the verdicts on the properties that hold in the copy.
+    unknown_since: ``Stop.since`` for each property that the horizon of the copy leaves unknown.
     is_exact: whether each run of the copy is one of the model without its bounds.
     """
 
@@ -49,6 +52,7 @@ class Counted:
     holding: dict[str, Verdict] = field(default_factory=dict)
     is_interrupted: bool = False
     is_exact: bool = False
+    unknown_since: dict[str, str] = field(default_factory=dict)
 
     @property
     def proved(self) -> list[str]:
@@ -100,7 +104,8 @@ class CountedCopy:
 def counted_copy(request: Request, model: Model, census: Census) -> CountedCopy | None:
     """Return the counted copy, if there is one and a temporal property may gain from it."""
     temporal = [p.name for p, f in request.selection.temporal if p.name in census.unknown or not is_ctl(f)]
-    temporal = [name for name in temporal if name in census.names]
+    # In the copy, a step that only counts changes nothing, so no timeout would wait for it.
+    temporal = [name for name in temporal if name in census.names and name != NO_STARVED_TIMEOUT.name]
     if not temporal:
         return None
 
@@ -146,6 +151,7 @@ def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
     holding = {v.property: v for v in run.verdicts if v.outcome is Outcome.HOLDS and (is_widest or not v.horizon)}
     if not found.is_exact:
         holding = {}
+    found = replace(found, unknown_since={v.property: v.unknown_since for v in run.verdicts if v.unknown_since})
     return replace(
         found, counterexamples=traces | found.counterexamples, holding=holding, is_interrupted=run.interrupted
     )
@@ -187,12 +193,17 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
 def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
     refutation = counted.counterexamples.get(verdict.property)
     has_loop = refutation is not None and refutation.loop_start is not None
-    if verdict.outcome is Outcome.HOLDS and counted.is_exact and has_loop:
+    is_only_doubted = version_key(verdict.unknown_since) > version_key("0.8.0") and not verdict.beyond
+    if (verdict.outcome is Outcome.HOLDS or is_only_doubted) and counted.is_exact and has_loop:
         reason = (
             f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter; "
             "declare that Counter to see the loop, or use --bounded to check the bounded model alone"
         )
-        return verdict.as_unknown(Stop(Cause.HORIZON, reason))
+        return verdict.as_unknown(Stop(Cause.HORIZON, reason, since="0.8.0"))
+
+    if verdict.cause is Cause.HORIZON and (since := counted.unknown_since.get(verdict.property)):
+        # The copy decides for each version that does not withhold its verdict.
+        return replace(verdict, unknown_since=max(since, verdict.unknown_since, key=version_key))
 
     holding = counted.holding.get(verdict.property)
     if holding is None or verdict.outcome is not Outcome.UNKNOWN or verdict.beyond:

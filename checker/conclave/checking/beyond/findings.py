@@ -12,16 +12,18 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import failing_step
-from conclave.checking.beyond.choices import runs_out_of_choices
+from conclave.checking.beyond.choices import rules_that_choose_collections, runs_out_of_choices
+from conclave.checking.beyond.constant_bounds import rules_with_constant_bounds
 from conclave.checking.beyond.lifting import first_passed_bound
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
 from conclave.checking.verdicts import temporal
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.growth import growing_variables, shape_of
+from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results import refutation
 from conclave.semantics.results.limits import LimitKind, describe_bounds
@@ -56,6 +58,7 @@ class Findings:
             return self._verdict
 
         lifted = self._stepper.model
+        disabled = []
         for prop in select_properties(lifted, [self._verdict.property]).states:
             disabled = [rule for rule in lifted.rules if not is_checked_if_enabled(rule, prop.scope)]
             if runs_out_of_choices(lifted, walk.last.state, disabled):
@@ -64,7 +67,7 @@ class Findings:
         bound = self._passed_bound([(step.before, step.step) for step in found.trace])
         if not bound and self._verdict.cause is Cause.UNBOUNDED:
             return self._without_bound(found)
-        return self._revised(found, bound) if bound else self._verdict
+        return self._refuted(found, bound, disabled) if bound else self._verdict
 
     def _without_bound(self, found: Verdict) -> Verdict:
         """Return the verdict for a run that passes no bound. It is an ordinary one if the open sizes have room."""
@@ -95,11 +98,12 @@ class Findings:
             bound = _ANY_SIZE
         if not bound:
             return self._verdict
+        idle = [] if found.trace.loop_start is None else self._never_enabled(loop, unrolled)
         if not growth:
-            return self._revised(found, bound)
+            return self._refuted(found, bound, idle)
         if loop.rounds is None:
             trace = replace(found.trace, remark=f"Each time round, {growth}.")
-            return self._revised(replace(found, trace=trace), bound)
+            return self._refuted(replace(found, trace=trace), bound, idle)
 
         reason = (
             f"beyond the bound {bound}, a fair loop that would violate it repeats {loop.rounds} times, but there is no "
@@ -117,6 +121,26 @@ class Findings:
         taken = {move.action.rule.name for move in moves}
         idle = [rule for rule in lifted.rules if rule.is_fair and rule.name not in taken]
         return any(runs_out_of_choices(lifted, vertex.state, idle) for vertex in unrolled.vertices[-len(moves) - 1 :])
+
+    def _never_enabled(self, loop: Loop, unrolled: Walk) -> list[Rule]:
+        """Return the fair rules that are disabled throughout the last round of a loop."""
+        last_round = unrolled.vertices[-len(loop.walk.moves(loop.start)) - 1 :]
+        interpreter = Interpreter(self._stepper.model)  # the stepper's own may be out of work
+        enabled = {step.rule for vertex in last_round for step in interpreter.enabled_steps(vertex.state)}
+        return [rule for rule in self._stepper.model.rules if rule.is_fair and rule.name not in enabled]
+
+    def _refuted(self, found: Verdict, bound: str, disabled: list[Rule]) -> Verdict:
+        """Return the violation, or "unknown" if it needs a rule to be disabled that a wider model may enable."""
+        lifted = self._stepper.model
+        revised = self._revised(found, bound)
+        names = rules_with_constant_bounds(lifted, disabled) or rules_that_choose_collections(lifted, disabled)
+        if not names:
+            return revised
+        reason = (
+            f"a run beyond the bound {bound} violates it, but {join_with_and(names)} may be disabled there only "
+            "because the model's numbers end; see this run, or widen the bound"
+        )
+        return revised.as_unknown(Stop(Cause.HORIZON, reason, since="0.9.0"))
 
     def _confirmed(
         self, walk: Walk, steps: list[Step], loop_start: int | None, is_trapped: bool = False

@@ -181,7 +181,8 @@ def _holds_almost_surely(runs: RunGraph, formula: Formula) -> bool:
     """Return whether the formula holds with probability 1; False if that cannot be determined."""
     formula = resolve_atoms(runs.exploration.model, formula)
     try:
-        return not TrapSearch(runs, formula, valuation_of(runs, formula)).traps.any()
+        search = TrapSearch(runs, formula, valuation_of(runs, formula))
+        return not search.traps.any() and search.cut_lasso() is None
     except (ModelMistake, MemoryError):
         return False
 

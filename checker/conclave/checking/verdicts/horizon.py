@@ -1,6 +1,7 @@
 """Withholds "holds" if a liveness property holds only because the horizon cuts off runs that make no progress.
 
-It is also withheld if no run shows the property, since all fair runs end at the horizon too early.
+It is also withheld if no run shows the property, since all fair runs end at the horizon too early: from the start,
+or after a fault (``engines/liveness/horizon/doomed.py``).
 
 The state graph yields candidates: states from which the goal may be unreachable
 (``engines/liveness/horizon/no_progress.py``). Random walks continue beyond the horizon with wider bounds
@@ -23,8 +24,10 @@ from conclave.base.numerals import plural
 from conclave.engines.counterexamples.confirm import atom_function
 from conclave.engines.liveness.decide import TemporalChecker
 from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.horizon.doomed import DoomedStates
 from conclave.engines.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
 from conclave.engines.liveness.horizon.no_progress import NoProgressCandidates
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
@@ -33,6 +36,7 @@ from conclave.language.formulas.formula import (
     FALSE,
     Always,
     And,
+    Atom,
     Eventually,
     Formula,
     Implies,
@@ -52,6 +56,8 @@ from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
+
+_IN_DOUBT = Atom("bound for the horizon")
 
 MAX_CANDIDATES = 60
 MAX_WEAK_CANDIDATES = 12
@@ -81,7 +87,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
         )
 
-        return _unknown(verdict, reason, trace)
+        return _unknown(verdict, reason, trace, since="0.3.0")
     return verdict
 
 
@@ -109,7 +115,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
         "every fair run without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else "every fair run"
     )
     reason = f"{which} ends at the horizon, so nothing is known of what happens eventually; see this run"
-    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps))
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), since="0.8.0")
 
 
 def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -131,8 +137,48 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
         if lasso is not None:
             initial, steps, _ = runs.lasso(lasso)
             reason = "what has to last is lost again and again without a further fault, up to the last tick"
-            return _unknown(verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps))
+            return _unknown(verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps), "0.8.0")
     return verdict
+
+
+def downgrade_if_doomed(
+    runs: RunGraph, formula: Formula, witness: Formula | None, valuation: Valuation, verdict: Verdict
+) -> Verdict:
+    """Return "unknown" if, from some point on, all fair runs end at the horizon, and one does so too early.
+
+    valuation: that of the formula and of the witness.
+    """
+    if runs.sink is None or is_ctl(formula) or not has_eventuality(formula) or ends_at_last_tick(verdict):
+        return verdict
+    fault, valuation = _with_faults(runs, formula, valuation)
+    in_doubt = DoomedStates(runs, formula, valuation, _lasting_goals(formula)).in_doubt(witness)
+    if not in_doubt.any():
+        return verdict
+
+    variant = runs.graph_for(formula)
+    valuation = replace(valuation, atoms={**valuation.atoms, _IN_DOUBT.name: in_doubt})
+    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+    lasso = checker.counterexample(before_horizon(formula) | ~Eventually(_IN_DOUBT & Always(~fault)))
+    if lasso is None:
+        return verdict
+
+    trace = replay(runs.exploration.model, *runs.decode_path(lasso.initial, lasso.prefix))
+    length = next(k for k, state in enumerate(lasso.states) if in_doubt[state])
+    reason = (
+        f"after {plural(length, 'step')}, every fair run without a further fault ends at the horizon, so nothing is "
+        "known of what happens eventually; see this run, or widen the bounds if they are too narrow"
+    )
+    return _unknown(verdict, reason, trace, since="0.9.0")
+
+
+def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Verdict:
+    """Return "unknown" for a claim with probability 1, given a loop from ``TrapSearch.cut_lasso``."""
+    initial, steps, start = runs.lasso(lasso)
+    reason = (
+        f"steps {start + 1} to {len(steps)} of this run can be repeated, and after other random outcomes a scheduler "
+        "can go on to the horizon, so the probability may be below 1; leave out the numbers that only a bound reads"
+    )
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), since="0.9.0")
 
 
 def _lasting_goals(formula: Formula) -> list[Formula]:
@@ -155,9 +201,9 @@ def _with_faults(runs: RunGraph, formula: Formula, valuation: Valuation) -> tupl
     return fault, runs.extend_valuation(formula, valuation)
 
 
-def _unknown(verdict: Verdict, reason: str, trace: Trace) -> Verdict:
+def _unknown(verdict: Verdict, reason: str, trace: Trace, since: str) -> Verdict:
     position = trace.steps[-1].position if trace.steps else None
-    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason))
+    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason, since))
     return replace(unknown, trace=trace, position=position)
 
 

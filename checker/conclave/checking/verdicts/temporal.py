@@ -32,6 +32,7 @@ from conclave.engines.counterexamples.why_temporal import (
     explain_lasso,
 )
 from conclave.engines.liveness.decide import TemporalResult
+from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import RunGraph, check_growing
@@ -101,8 +102,9 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
 
     verdict = builder.build(prop, Outcome.HOLDS)
     result = decide(runs, formula)
+    cut_trap = None
     if prop.is_almost_sure and not result.holds:
-        result = _decide_almost_surely(runs, prop, formula, result)
+        result, cut_trap = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
         return _replay_violation(runs, prop, formula, result, verdict=verdict)
 
@@ -113,26 +115,35 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         return verdict
 
     from conclave.checking.verdicts.horizon import (
+        downgrade_for_cut_trap,
+        downgrade_if_doomed,
         downgrade_if_flapping,
         downgrade_without_evidence,
         downgrade_without_progress,
     )
 
-    valuation = valuation_of(runs, formula)
+    valuation = valuation_with_witness(runs, formula, witness)
     verdict = downgrade_without_progress(runs, formula, valuation, verdict)
     if verdict.outcome is Outcome.HOLDS:
         verdict = downgrade_without_evidence(runs, formula, valuation, verdict)
     if verdict.outcome is Outcome.HOLDS:
-        return downgrade_if_flapping(runs, formula, valuation, verdict)
+        verdict = downgrade_if_flapping(runs, formula, valuation, verdict)
+    if verdict.outcome is Outcome.HOLDS:
+        verdict = downgrade_if_doomed(runs, formula, witness, valuation, verdict)
+    if verdict.outcome is Outcome.HOLDS and cut_trap is not None:
+        return downgrade_for_cut_trap(runs, cut_trap, verdict)
     return verdict
 
 
 def _decide_almost_surely(
     runs: RunGraph, prop: TemporalProperty, formula: Formula, violation: TemporalResult
-) -> TemporalResult:
-    """Decide whether a formula that some fair run violates still holds with probability 1."""
+) -> tuple[TemporalResult, Lasso | None]:
+    """Decide whether a formula that some fair run violates still holds with probability 1.
+
+    If it does, also return a loop that only the horizon may keep from being a trap.
+    """
     if not needs_trap(prop, _replay_result(runs, formula, violation)):
-        return violation
+        return violation, None
     if runs.exploration.is_reduced:
         from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 
@@ -142,13 +153,13 @@ def _decide_almost_surely(
 
     search = TrapSearch(runs, formula, valuation_of(runs, formula))
     if not search.traps.any():
-        return TemporalResult(True)
+        return TemporalResult(True), search.cut_lasso()
 
     # A loop without random choices speaks for itself, so a saved one needs no search.
     without_chance = decide(runs, refutable_by_one_run(prop, formula, runs.exploration.model))
     if not without_chance.holds:
-        return without_chance
-    return TemporalResult(False, lasso=search.lasso())
+        return without_chance, None
+    return TemporalResult(False, lasso=search.lasso()), None
 
 
 def _with_vacuity(runs: RunGraph, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Verdict:
@@ -211,6 +222,12 @@ def valuation_of(runs: RunGraph, formula: Formula) -> Valuation:
         {name: runs.values(atom).holds for name, atom in atoms_of(formula).items()},
         {name: runs.step_mask(name) for name in steps_of(formula)},
     )
+
+
+def valuation_with_witness(runs: RunGraph, formula: Formula, witness: Formula | None) -> Valuation:
+    own = valuation_of(runs, formula)
+    further = own if witness is None else valuation_of(runs, witness)
+    return Valuation({**further.atoms, **own.atoms}, {**further.steps, **own.steps})
 
 
 def _predicate_error(

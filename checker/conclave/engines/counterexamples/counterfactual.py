@@ -16,6 +16,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.engines.counterexamples.causality import StatePath, value_at, with_values
 from conclave.engines.counterexamples.confirm import Observer, reachability_goal
+from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import check
 from conclave.engines.liveness.graph.csr import Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
@@ -178,6 +179,7 @@ class Continuations:
             for name, atom in atoms_of(formula).items()
         }
         steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
+        steps[ANY_FAULT] = np.zeros(len(labels), np.bool_)  # those of the run are given, and no extension has one
         return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
 
 

@@ -3,7 +3,8 @@
 The scheduler knows the whole past, but not the outcome of the next random choice. Almost every run eventually stays in
 an end component, and takes all of its branches infinitely often. So the formula fails with a probability above 0 if
 and only if a *trap* is reachable: a fair end component on which it is false. The values of the probabilities do not
-matter. A step that a bound cuts off leaves every end component, so the answer holds up to the horizon.
+matter. A step that a bound cuts off leaves every end component, so the horizon may break a trap: ``cut_lasso`` looks
+for what is left of one.
 """
 
 from dataclasses import replace
@@ -11,9 +12,11 @@ from functools import cached_property
 
 import numpy as np
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import UsageError
+from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.decide import TemporalChecker
-from conclave.engines.liveness.graph.csr import BoolArray, Graph, region_of
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array, region_of
 from conclave.engines.liveness.graph.lasso import Lasso, path_along
 from conclave.engines.liveness.graph.shortest_paths import breadth_first
 from conclave.engines.liveness.graph.stuttering import StutteringGraph
@@ -49,8 +52,8 @@ class TrapSearch:
         roots = graph.initial[is_allowed[graph.initial]]
         self._paths = breadth_first(graph.offsets, graph.targets, region_of(is_allowed), roots)
 
-        inside = (self._paths.depth >= 0) & self._states(*self._violation.persistent)
-        self._components = maximal_end_components(self._mdp, inside, self._lasting_branches)
+        self._inside = (self._paths.depth >= 0) & self._states(*self._violation.persistent)
+        self._components = maximal_end_components(self._mdp, self._inside, self._lasting_branches)
 
     @cached_property
     def traps(self) -> BoolArray:
@@ -69,13 +72,44 @@ class TrapSearch:
 
     def lasso(self) -> Lasso:
         """Return a fair run that violates the formula in the nearest trap, by choices that cannot leave it."""
-        runs = self._runs
         candidates = np.flatnonzero(self.traps)
         entry = int(candidates[np.argmin(self._paths.depth[candidates])])
-        prefix = path_along(self._graph, self._paths.path(entry))
+        found = self._lasso_within(self._components.stays, np.array([entry]))
+        assert found is not None, "a trap has no fair loop"
+        return found
 
+    def cut_lasso(self) -> Lasso | None:
+        """Return a fair, violating run by choices after which a scheduler can get to the horizon with probability 1.
+
+        A trap that extends beyond the horizon has only such choices, if none lies within it.
+        """
+        runs = self._runs
+        if runs.sink is None:
+            return None
+        mdp = self._mdp
+        graph = self._graph
+        is_sink = np.arange(graph.states) == graph.states - 1
+        is_bounded = np.array([rule.is_bounded for rule in runs.exploration.system.rules])[runs.labels.rules()]
+        stays = self._inside[mdp.sources] & ~mdp.may_take((is_bounded & runs.labels.faults())[graph.labels])
+        if (lasting := self._lasting_branches) is not None:
+            stays &= mdp.all_branches(lasting)
+
+        while True:
+            check_deadlines()
+            may_be_cut = exists_until(graph.restricted(self._transitions_of(stays)), is_sink)
+            kept = stays & mdp.all_branches(may_be_cut[mdp.targets])
+            if np.array_equal(kept, stays):
+                break
+            stays = kept
+
+        stays &= mdp.all_branches(~is_sink[mdp.targets])
+        return self._lasso_within(stays, np.unique(mdp.sources[stays])) if stays.any() else None
+
+    def _lasso_within(self, choices: BoolArray, entries: Int64Array) -> Lasso | None:
+        """Return a fair run that violates the formula, and takes only ``choices`` from one of the entries on."""
+        runs = self._runs
         variant = runs.graph_for(self._formula)
-        confined = replace(variant, graph=self._confined(entry))
+        confined = replace(variant, graph=self._confined(choices, entries))
         extended = runs.extend_valuation(self._formula, self._valuation)
         atoms = {name: np.append(values, False) for name, values in extended.atoms.items()}
         atoms[_ESCAPED.name] = np.arange(confined.graph.states) == variant.graph.states
@@ -86,7 +120,9 @@ class TrapSearch:
         formula = self._formula | Eventually(_ESCAPED)
         telling = formula | eventually_always(~_COULD_LEAVE)
         found = self._violating(confined, telling, valuation) or self._violating(confined, formula, valuation)
-        assert found is not None, "a trap has no fair loop"
+        if found is None:
+            return None
+        prefix = path_along(self._graph, self._paths.path(found.initial))
         return Lasso(prefix.initial, (*prefix.steps, *found.prefix), found.loop)
 
     def _violating(self, variant: StutteringGraph, formula: Formula, valuation: Valuation) -> Lasso | None:
@@ -105,21 +141,24 @@ class TrapSearch:
         leaves = ~self._components.stays & ~np.append(is_fault, True)[mdp.labels]
         return np.bincount(mdp.sources[leaves], minlength=mdp.states) > 0
 
-    def _confined(self, entry: int) -> Graph:
-        """Return the graph for LTL from ``entry`` on, in which choices that may leave lead to a new last state.
+    def _transitions_of(self, choices: BoolArray) -> BoolArray:
+        inner = self._mdp.transitions[np.repeat(choices, np.diff(self._mdp.branches))]
+        is_taken = np.zeros(self._graph.transitions, np.bool_)
+        is_taken[inner[inner >= 0]] = True
+        return is_taken
+
+    def _confined(self, choices: BoolArray, entries: Int64Array) -> Graph:
+        """Return the graph for LTL from ``entries`` on, in which all other choices lead to a new last state.
 
         These choices must stay enabled, since fairness may demand them.
         """
-        mdp = self._mdp
         variant = self._runs.graph_for(self._formula)
         graph = variant.graph
-        inner = mdp.transitions[np.repeat(self._components.stays, np.diff(mdp.branches))]
-        stays = np.zeros(self._graph.transitions, np.bool_)
-        stays[inner[inner >= 0]] = True
+        stays = self._transitions_of(choices)
         stays = np.insert(stays, self._graph.offsets[variant.idle + 1], True)  # the stuttering edges
 
         offsets = np.append(graph.offsets, graph.transitions)
-        return Graph.from_arrays(offsets, np.where(stays, graph.targets, graph.states), graph.labels, [entry])
+        return Graph.from_arrays(offsets, np.where(stays, graph.targets, graph.states), graph.labels, entries)
 
     @property
     def _lasting_branches(self) -> BoolArray | None:

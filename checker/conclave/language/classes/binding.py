@@ -27,7 +27,7 @@ from conclave.language.data.counters import (
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialKind, InitialValues, declared_values, initial_values
 from conclave.language.data.lifted_bounds import in_slot, is_counted, uncounted
-from conclave.language.data.sizes import SIZES, Overflow
+from conclave.language.data.sizes import SIZES, Overflow, size_overrides
 from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.mistakes import did_you_mean, map_all
@@ -39,7 +39,13 @@ from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
 from conclave.language.timeouts.clock import CLOCK
-from conclave.language.timeouts.expansion import is_timed, timing_variables, with_timing
+from conclave.language.timeouts.expansion import (
+    LASTING_FAULTS,
+    fairness_for_starvation,
+    is_timed,
+    timing_variables,
+    with_timing,
+)
 from conclave.language.timeouts.parameters import has_durations, leader_limit
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
@@ -217,6 +223,9 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))
+    if LASTING_FAULTS in size_overrides(model):
+        changes = fairness_for_starvation(model)
+        vars(model)["rules"] = tuple(replace(r, fairness=changes.get(r.name, r.fairness)) for r in model.rules)
 
 
 def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:

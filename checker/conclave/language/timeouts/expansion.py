@@ -20,8 +20,17 @@ from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
 DUE = "_timeout_is_due"
 """The variable that says which nodes may still time out together with the one that just has."""
 
-_REPAIRS = ("heal", "resume", "stop_hanging", "trust_again", "reconnect")
-"""The steps of the environment that end a fault. A fault may last longer than any timeout."""
+_REPAIRS = {
+    "heal": ("partitions", "broken_links"),
+    "resume": ("pauses",),
+    "stop_hanging": ("hangs",),
+    "trust_again": ("wrong_suspicions",),
+    "reconnect": ("cuts",),
+}
+"""The steps of the environment that end a fault, with its parameters. A fault may last longer than any timeout."""
+
+LASTING_FAULTS = "lasting faults"
+"""Name of the size that marks a copy with ``fairness_for_starvation``. As a size, it survives further copies."""
 
 
 def is_timed(model: Any) -> bool:
@@ -46,6 +55,25 @@ def due_declaration(model: Any) -> Domain[Any]:
     return Map(type(model).Node, bool)
 
 
+def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
+    """Return the rules whose fairness would hide a starved timeout, each with one that does not.
+
+    A timeout has to be able to expire before a fault ends, and also if it need not expire.
+    """
+    has_clock = clock_of(model) is not None
+    repairs = _repairs_of(type(model))
+    if has_clock:  # time waits for the end of a long pause
+        repairs -= {"resume", "stop_hanging"}
+
+    changes = {name: Fairness.NONE for name in repairs if any(map(model.parameters.get, _REPAIRS[name]))}
+    optional = (rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and not rule.is_fair and not has_clock)
+    return changes | {rule.name: Fairness.STRONG for rule in optional}
+
+
+def _repairs_of(cls: type) -> set[str]:
+    return {name for base in cls.__mro__ if is_environment_class(base) for name in _REPAIRS if name in vars(base)}
+
+
 def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
     """Yield the rules with the timeouts expanded, and with the steps marked that these wait for."""
     if not is_timed(model):
@@ -56,7 +84,7 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
         return
 
     cls = type(model)
-    repairs = {name for base in cls.__mro__ if is_environment_class(base) for name in _REPAIRS if name in vars(base)}
+    repairs = _repairs_of(cls)
     names = {rule.name for rule in rules}
     for rule in rules:
         mark = mark_value(cls, rule.name) if rule.name in cls.rule_names else None

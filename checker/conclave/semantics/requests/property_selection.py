@@ -29,6 +29,7 @@ from conclave.semantics.results.model_properties import (
     step_and_reachability_properties,
     temporal_properties,
 )
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 
 @dataclass(frozen=True)
@@ -66,6 +67,8 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     states += step_and_reachability_properties(model)
     if names:
         states += disambiguate(model, lemmas_of(model))
+        if NO_STARVED_TIMEOUT.name in names:
+            temporal.append(NO_STARVED_TIMEOUT)
         temporal += [prop for prop in superseded_properties(type(model)).values() if prop.name in names]
 
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]

@@ -23,6 +23,7 @@ class AssumptionKind(Enum):
     """Messages take at most ``covered``, in the unit of the model's durations."""
     SLOW_LINKS = "slow links"
     LONGEST_STALL = "longest stall"
+    NO_STARVATION = "no starvation"
     NO_TIES = "no ties"
     EXPIRES = "expires"
     WAITS = "timeouts wait"

@@ -1,7 +1,7 @@
 """A timeout waits for the model to halt, so steps that go on forever, such as heartbeats, can starve it.
 
 A real timer would expire in such a run. The run thus refutes nothing, and what would follow the timeout is missing from
-the model's runs. No temporal property gets a ✓ until ``none_starves`` is shown.
+the model's runs. No property gets a ✓ until ``none_starves`` is shown.
 
 With durations, timeouts starve if time stops: infinitely many steps happen in one instant (a Zeno run).
 """
@@ -11,6 +11,7 @@ from typing import Any
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.formulas.formula import Atom, Formula, always, eventually, step
 from conclave.language.model import Model, Rule, State
+from conclave.language.properties import TemporalProperty
 from conclave.language.rules import Fairness, RuleKind, Timing
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -46,6 +47,10 @@ def none_starves(model: Model) -> Formula:
     """Infinitely often, a timeout expires or its clock ticks, a fault happens, or no timeout runs."""
     excuses = [rule.name for rule in model.rules if _ends_wait(model, rule) or rule.kind is RuleKind.FAULT]
     return always(eventually(step(*excuses) | ~Atom("a timeout runs", timeout_runs)))
+
+
+NO_STARVED_TIMEOUT = TemporalProperty("(no starved timeout)", none_starves)
+"""Checked only by name, on behalf of the state properties."""
 
 
 def describe_starvation(trace: Trace | None) -> str:

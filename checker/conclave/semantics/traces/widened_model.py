@@ -105,11 +105,11 @@ def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:
     """Yield, for each call of ``within``, the integer parameters that its condition reads."""
     numbers = {name for name in model.declared_parameters if type(model.parameters[name]) is int} - {"n"}
     for function in dict.fromkeys(functions_of(type(model).__mro__[:-1])):
-        for names in _arguments_of_within(function):
+        for names in arguments_of_within(function):
             yield numbers & reachable_names(type(model), names)
 
 
-def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
+def arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
     """Yield the names in each statement of a function that calls ``within``."""
     aliases = {
         name for name in function.__code__.co_names if name == "within" or function.__globals__.get(name) is within

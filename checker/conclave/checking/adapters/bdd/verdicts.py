@@ -41,7 +41,7 @@ from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, SUPERSEDED, Property, Scope, TemporalProperty
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
@@ -333,6 +333,8 @@ def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, l
         proof, capacity, sizes, lifts_link_bounds = read_proof(text)
         model = resized(model, sizes) if sizes else model
         chosen = select_properties(model, [origin.property])
+        as_in_file = ((replace(p, name=p.name.removesuffix(SUPERSEDED)), formula) for p, formula in chosen.temporal)
+        chosen = replace(chosen, temporal=tuple(as_in_file))
         if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
 

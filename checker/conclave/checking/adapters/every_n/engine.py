@@ -21,6 +21,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.adapters.every_n.failed_proofs import search_deadline, with_diagnosis
 from conclave.checking.adapters.every_n.lemma_file import LEMMAS, check_lemma_file, lemma_methods, write_lemma_file
+from conclave.checking.adapters.every_n.model_errors import find_failed_assertion, find_model_error
 from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
 from conclave.checking.adapters.every_n.termination import TerminationVerdicts
 from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
@@ -50,6 +51,7 @@ if TYPE_CHECKING:
 BUG_NOTICE = "This is a bug in Conclave: please report it"
 
 _ASSUMES_NO_MODEL_ERROR = "a proof for every n is about the runs without a model error; use --engine explorer"
+_ENDS_AT_ERROR = Stop(Cause.MODEL_ERROR, "the proof covers only runs without a model error; fix that error first")
 
 
 class EveryNEngine(Engine):
@@ -68,11 +70,17 @@ class EveryNEngine(Engine):
 
     def check(self, request: Request) -> Run:
         if is_timed(request.model):
-            return prove_under_any_timing(request, self.check)
+            return prove_under_any_timing(request, partial(self._prove, request))
+        return self._prove(request, request)
+
+    def _prove(self, timed: Request, request: Request) -> Run:
+        """timed: the request as given. Without its timing, the model may have further errors."""
         with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
+                if find_failed_assertion(timed) is not None:
+                    return timed_run(request, request.model, [], ())
                 return self._prove_in_turn(request)
-            return self._check(request)
+            return self._check(request, timed=timed)
 
     def _prove_in_turn(self, request: Request) -> Run:
         """Report each proof as soon as it is tested. A counterexample would be about another number of nodes."""
@@ -107,7 +115,9 @@ class EveryNEngine(Engine):
     def _builder(self, model: Model) -> VerdictBuilder:
         return VerdictBuilder(self.name, model, Extent(Method.EVERY_N, limits=(WITHOUT_MODEL_ERRORS,)))
 
-    def _check(self, request: Request, termination: TerminationVerdicts | None = None) -> Run:
+    def _check(
+        self, request: Request, termination: TerminationVerdicts | None = None, timed: Request | None = None
+    ) -> Run:
         from conclave.engines.every_n.prover import InvariantProver, with_all_obstacles
         from conclave.engines.smt.solvers import session
 
@@ -185,6 +195,11 @@ class EveryNEngine(Engine):
             if not interrupted:
                 verdicts = _refute_unproved(small, verdicts)
                 verdicts = [with_diagnosis(request, verdict, gaps.get(verdict.property)) for verdict in verdicts]
+        error = decided.get(NO_MODEL_ERROR.name)
+        if error is None and timed is not None and any(verdict.outcome is Outcome.HOLDS for verdict in verdicts):
+            error = find_model_error(timed)
+        if error is not None:
+            verdicts = [v.as_unknown(_ENDS_AT_ERROR) if v.outcome is Outcome.HOLDS else v for v in verdicts]
         verdicts = _test_proofs(request, small, verdicts)
 
         if lemma_path is not None:
@@ -214,8 +229,8 @@ class EveryNEngine(Engine):
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
         left_out = dict(request.selection.left_out)
-        if NO_MODEL_ERROR.name in decided:
-            verdicts.append(decided[NO_MODEL_ERROR.name])
+        if error is not None:
+            verdicts.append(error)
         elif verdicts and request.selection.errors and not request.properties:
             left_out[NO_MODEL_ERROR.name] = _ASSUMES_NO_MODEL_ERROR
         result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)

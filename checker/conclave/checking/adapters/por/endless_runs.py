@@ -11,17 +11,20 @@ these are strongly connected. Transitions that cannot be lasting are removed, as
   - The rule is *guarded*: the reduction has no eager step that enables it.
   - Both steps are timeouts that expire on time. The run has then halted, and so has no eager step to lag by;
 
-* for a claim with probability 1, a random choice of which some outcome leaves the component.
+* for a claim with probability 1, a random choice of which some outcome leaves the component, for a state from which
+  only a fault can lead to the horizon. Beyond that, the run might return.
 
 Faults, timeouts, guarded rules and random choices are never eager, so the path shows each of them that the run takes.
 All other fairness is ignored. Stubborn sets put steps off, so the graph must have no partial state.
 """
 
 from collections.abc import Collection, Hashable, Iterator, Mapping
+from functools import cached_property
 
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
 from conclave.engines.liveness.graph.labels import choice_of
 from conclave.engines.liveness.graph.scc import find_sccs
@@ -127,8 +130,18 @@ class EndlessRuns:
         choices = self._sources[random].astype(np.int64) * len(rules) + choice_of_label[labels[random]]
 
         leaves = np.zeros_like(lasting)
-        leaves[random] = np.isin(choices, choices[~lasting[random]])
+        is_final = ~lasting[random] & ~self._may_be_cut[self._runs.graph.targets[random]]
+        leaves[random] = np.isin(choices, choices[is_final])
         return leaves
+
+    @cached_property
+    def _may_be_cut(self) -> BoolArray:
+        runs = self._runs
+        if runs.sink is None:
+            return np.zeros(runs.graph.states, np.bool_)
+        graph = runs.sink.graph
+        faultless = graph.restricted(~runs.labels.faults()[graph.labels])
+        return exists_until(faultless, np.arange(graph.states) == graph.states - 1)
 
     def _are_choices_fixed(self) -> bool:
         """Return whether the outcomes of each choice are enabled together, and stay one choice under symmetry."""

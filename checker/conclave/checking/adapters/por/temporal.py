@@ -14,8 +14,16 @@ import numpy as np
 
 from conclave.checking.adapters.por.endless_runs import EndlessRuns, has_symmetric_fairness
 from conclave.checking.adapters.por.steady_states import runs_from
-from conclave.checking.verdicts.horizon import downgrade_without_progress
-from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, missing_occasion, valuation_of
+from conclave.checking.verdicts.horizon import downgrade_if_doomed, downgrade_without_progress
+from conclave.checking.verdicts.temporal import (
+    confirm_violation,
+    decide,
+    evaluate_all,
+    missing_occasion,
+    valuation_of,
+    valuation_with_witness,
+    witness_of,
+)
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.decide import find_vacuity
@@ -113,6 +121,10 @@ class TemporalAnalysis:
         if _may_be_vacuous(runs, prop, formula, ends, steady):
             raise NeedsFullGraph
         if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
+            raise NeedsFullGraph
+        witness = witness_of(runs, prop)
+        valuation = valuation_with_witness(runs, formula, witness)
+        if downgrade_if_doomed(runs, formula, witness, valuation, holds) is not holds:
             raise NeedsFullGraph
         return holds
 

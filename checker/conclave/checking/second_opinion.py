@@ -1,0 +1,58 @@
+"""Has a short search by the explorer test the temporal proofs of other engines, for what only all states show.
+
+That is a recovery which every loss of the leader excuses, and a property which holds only because of the horizon.
+"""
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.base.errors import ModelFault, ModelMistake
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.rules import RuleKind
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run, Verdict
+
+_RECOVERY = "recovery"
+_MAX_STATES = 200_000
+
+
+def with_second_opinion(request: Request, result: Run, explore: Callable[[Request], Run]) -> Run:
+    model = request.model
+    temporal = {prop.name for prop, _ in request.selection.temporal}
+    proofs = [v for v in result.verdicts if v.property in temporal and v.is_proof and v.engine != EXPLORER]
+    is_every_n = "n" in model.parameters and "n" not in result.parameters
+    if not proofs or is_every_n or result.interrupted or not Traits.of(model).has_editable_rules:
+        return result
+
+    with suppress(GaveUp, MemoryError, ModelFault, ModelMistake), time_limit(request.deadline):
+        names = [v.property for v in proofs if v.horizon or (v.property == _RECOVERY and _may_be_excused(model))]
+        if names:
+            search = Request(model, request.name, names, request.memory, request.deadline, request.threads)
+            found = explore(replace(search, max_states=_MAX_STATES))
+            verdicts = (_revised(v, found.verdict(v.property)) if v.property in names else v for v in result.verdicts)
+            return replace(result, verdicts=tuple(verdicts), interrupted=found.interrupted)
+    return result
+
+
+def _revised(proof: Verdict, explored: Verdict) -> Verdict:
+    if proof.horizon and explored.cause is Cause.HORIZON:
+        return replace(explored, unknown_since="0.9.0")
+    return replace(proof, vacuous=proof.vacuous or explored.vacuous) if proof.property == _RECOVERY else proof
+
+
+def _may_be_excused(model: Model) -> bool:
+    """Return whether no leader can be elected after some fault in the first state."""
+    if not isinstance(model, Election):
+        return False
+    interpreter = Interpreter(model)
+    start = next(model.initial_states())
+    steps = list(interpreter.steps(start, [rule for rule in model.rules if rule.kind is RuleKind.FAULT]))
+    outcomes = (interpreter.perform(start, step) for step in steps)
+    states = (outcome.state for outcome in outcomes if outcome is not None and outcome.state is not None)
+    return not all(interpreter.evaluate(type(model).can_elect, state) for state in states)
