@@ -65,6 +65,22 @@ def test_only_suites_that_are_named_are_collected(project: pytest.Pytester) -> N
     assert collected(project, "-o", "testpaths=gree*.toml") == every
 
 
+@pytest.mark.parametrize("suite", ["checks/a.toml", "checks/more/a.TOML", "checks/build/a.toml"])
+def test_a_named_suite_is_collected_once_whatever_else_is_named(suite: str, project: pytest.Pytester) -> None:
+    (project.path / suite).parent.mkdir(parents=True)
+    (project.path / suite).write_text(SUITE)
+    for words in (["checks", suite], [f"{suite}::alone", "."], ["-o", f"testpaths=checks {suite}"]):
+        lines = project.runpytest("--collect-only", "-q", "-k", "alone", *words).outlines
+        assert [line for line in lines if "::" in line] == [f"{suite}::alone"]
+
+
+@pytest.mark.parametrize("workers", [0, pytest.param(1, marks=pytest.mark.middle)])
+def test_a_suite_that_is_passed_over_is_named(workers: int, project: pytest.Pytester) -> None:
+    result = project.runpytest("-q", "-o", "testpaths=. moved.toml", "-n", str(workers))
+    result.stdout.fnmatch_lines(["conclave: greedy.toml is not checked; *", "conclave: testpaths names moved.toml, *"])
+    result.stdout.no_fnmatch_line("conclave: pyproject*")
+
+
 def test_a_broken_suite_is_an_error_with_its_place(project: pytest.Pytester) -> None:
     result = project.runpytest("broken.toml")
     assert result.ret == pytest.ExitCode.INTERRUPTED

@@ -20,7 +20,7 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.engines.search import checkpoint_upgrade
 from conclave.regression.suites.suite import read_suite
-from tests.random_cases import large
+from tests.random_cases import large, middle
 
 HERE = Path(__file__).parent
 RELEASES = sorted(path.parent.name for path in HERE.glob("*/greeting.toml"))
@@ -135,23 +135,15 @@ def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
     suite = kept / "outbid.toml"
     recorded = suite.read_text()
     (kept / "outbid.py").touch()
-    assert main(["check", "outbid.toml"]) == EXIT_FAILED  # nothing shows that the model of a copy is unchanged
-
-    def write_later(text: str) -> None:
-        suite.unlink()
-        time.sleep(0.3)
-        suite.write_text(text)
-
-    write_later(recorded)
     assert main(["check", "outbid.toml"]) == EXIT_OK
-    assert "true only within the bounds (is cheap: expected holds" in " ".join(capsys.readouterr().out.split())
+    assert "but today's has not (is cheap: expected holds" in " ".join(capsys.readouterr().out.split())
 
     suite.write_text(recorded + "bounded = true\n")
     assert main(["check", "outbid.toml"]) == EXIT_OK
     assert "warning" not in capsys.readouterr().out
 
     for failing in (recorded + "bounded = false\n", recorded.replace("states = 3", "states = 4")):
-        write_later(failing)
+        suite.write_text(failing)
         assert main(["check", "outbid.toml"]) == EXIT_FAILED
 
     suite.write_text(recorded)
@@ -159,19 +151,27 @@ def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
     assert "recorded_with" in suite.read_text() and '"violated"' in suite.read_text()
 
 
-@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+@pytest.mark.parametrize("kept", ["2f9d454b", middle("15886f8")], indirect=True)
 @pytest.mark.parametrize("subject", ["model", "actor", "program"])
 def test_a_saved_run_is_replayed(subject: str, kept: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["replay", f"{subject}.json", "--json"]) == EXIT_FAILED
     assert json.loads(capsys.readouterr().out)["result"] == "still violated"
 
 
-@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+@pytest.mark.parametrize("kept", ["2f9d454b", middle("15886f8")], indirect=True)
 def test_a_lemma_file_is_proved(kept: Path) -> None:
     assert main(["run", "./greeting_proof.py", "--property", "uniqueness", "--engine", "every-n"]) == EXIT_OK
 
 
-@pytest.mark.parametrize("kept", ["2f9d454b"], indirect=True)
+@pytest.mark.parametrize("kept", ["2f9d454b", middle("15886f8")], indirect=True)
 def test_the_suite_of_a_program_is_as_expected(kept: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "program.toml"]) == EXIT_OK
     assert "warning" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("kept", ["15886f8"], indirect=True)
+def test_the_files_of_a_model_with_timeouts_open(kept: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["replay", "timeouts.json", "--json"]) == EXIT_FAILED
+    assert json.loads(capsys.readouterr().out)["result"] == "still violated"
+    assert main(["check", "ties.toml", "--processes", "1"]) == EXIT_OK
+    assert "record it: conclave check ties.toml --record" in capsys.readouterr().out

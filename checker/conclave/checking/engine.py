@@ -4,7 +4,6 @@ Each folder in ``adapters/`` has an ``engine.py`` with subclasses of ``Engine``.
 cross-checks discover them through ``engines()``.
 """
 
-import re
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
@@ -18,6 +17,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.notes import TimeNote, time_note
 from conclave.semantics.results.verdict import Run, Verdict
 
 
@@ -71,13 +71,13 @@ class Engine(ABC):
 
 def timed_run(request: Request, model: Model, verdicts: Iterable[Verdict], notes: Iterable[str], **more: Any) -> Run:
     """Return the result of an engine that has no statistics, so that a note gives its time."""
-    notes = (*notes, f"{request.deadline.elapsed:.2f} s in all")
+    notes = (*notes, time_note(request.deadline.elapsed))
     return Run(model, request.name, shown_parameters(request.model), tuple(verdicts), notes=notes, **more)
 
 
 def with_total_time(result: Run, seconds: float) -> Run:
     """Return a result that states this time, in its statistics or in the note that stands in for them."""
-    notes = tuple(re.sub(r"\d+\.\d\d(?= s in all$)", f"{seconds:.2f}", note) for note in result.notes)
+    notes = tuple(time_note(seconds, *note.work) if isinstance(note, TimeNote) else note for note in result.notes)
     return replace(result, notes=notes, figures=result.figures and replace(result.figures, total=seconds))
 
 

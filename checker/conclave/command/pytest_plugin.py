@@ -1,13 +1,18 @@
 """A pytest plugin: ``pytest my_suite.toml`` runs one test per configuration.
 
 A suite may take minutes, so only files named on the command line or in ``testpaths`` are collected, not whole
-directories. pytest loads this plugin in every project, so it imports Conclave only once it meets a suite.
+directories. The report names the suites that are passed over. pytest loads this plugin in every project, so it imports
+Conclave only once it meets a suite.
 """
 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
+from contextlib import suppress
+from functools import cached_property
+from glob import glob
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -24,16 +29,69 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("conclave").addoption(LARGE, action="store_true", help="check large configurations of suites, too")
 
 
-def _collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
-    """Collect a suite that was named explicitly. Other TOML files are left to other plugins."""
-    if file_path.suffix != ".toml" or not parent.session.isinitpath(file_path) or not _looks_like_suite(file_path):
+def pytest_configure(config: pytest.Config) -> None:
+    if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects these hooks, which would break every project
+        config.pluginmanager.register(_Collection(config))
+
+
+class _Collection:
+    """Collects the named suites. pytest itself forgets that a file was named if a folder above it is named, too."""
+
+    def __init__(self, config: pytest.Config) -> None:
+        self._config = config
+        self._seen: set[Path] = set()
+        self._remarks: dict[str, None] = {}
+
+    @cached_property
+    def _arguments(self) -> list[Path]:
+        folder = self._config.invocation_params.dir
+        return [Path(os.path.abspath(folder / str(word).partition("::")[0])) for word in self._config.args]
+
+    @cached_property
+    def _testpaths(self) -> dict[str, list[Path]]:
+        """The files that each entry stands for."""
+        root = self._config.rootpath
+        return {
+            entry: [Path(os.path.abspath(root / name)) for name in glob(entry, root_dir=root, recursive=True)]
+            for entry in self._config.getini("testpaths")
+        }
+
+    def pytest_collect_file(self, file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
+        """Other TOML files are left to other plugins."""
+        if file_path.suffix.lower() != ".toml":
+            return None
+        self._seen.add(file_path)
+        if any(file_path in paths for paths in (self._arguments, *self._testpaths.values())):
+            return SuiteFile.from_parent(parent, path=file_path) if _looks_like_suite(file_path) else None
+        if any(folder in file_path.parents for folder in self._arguments) and _has_configurations(file_path):
+            self._remarks[f"{os.path.relpath(file_path)} is not checked; name it, for example in testpaths"] = None
         return None
-    collector: pytest.Collector = SuiteFile.from_parent(parent, path=file_path)
-    return collector
+
+    @pytest.hookimpl(tryfirst=True)  # before -k and the like select
+    def pytest_collection_modifyitems(self, session: pytest.Session, items: list[pytest.Item]) -> None:
+        """Add the named suites in folders that pytest does not enter, such as those of ``norecursedirs``."""
+        for path in self._arguments:
+            if path not in self._seen and path.is_file() and (suite := self.pytest_collect_file(path, session)):
+                items.extend(session.genitems(suite))
+        for entry, paths in self._testpaths.items():
+            if entry.lower().endswith(".toml") and not paths:
+                self._remarks[f"testpaths names {entry}, but there is no such file"] = None
+        getattr(self._config, "workeroutput", {})[__name__] = list(self._remarks)
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node: Any) -> None:
+        """With pytest-xdist, only the workers collect."""
+        self._remarks |= dict.fromkeys(getattr(node, "workeroutput", {}).get(__name__, ()))
+
+    def pytest_terminal_summary(self, terminalreporter: Any) -> None:
+        for remark in self._remarks:
+            terminalreporter.write_line(f"conclave: {remark}", yellow=True)
 
 
-if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hook, which would break every project
-    pytest_collect_file = _collect_file
+def _has_configurations(path: Path) -> bool:
+    with suppress(OSError):
+        return re.search(rb"(?m)^\s*\[\[\s*configuration\s*\]\]", path.read_bytes()) is not None
+    return False
 
 
 def _looks_like_suite(path: Path) -> bool:

@@ -68,7 +68,7 @@ class SuiteTable:
             for difference in checked.differences:
                 print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
             _show_new_counterexample(checked)
-        for note in [*checked.remarks, *_doubts(checked)]:
+        for note in checked.remarks:
             print(fill(f"note: {note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9, break_on_hyphens=False))
 
         for warning in checked.warnings:
@@ -137,22 +137,19 @@ class SuiteTable:
             print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
 
 
-def _doubts(checked: SuiteResult) -> list[str]:
-    """Name the corrections that would excuse a difference, if the model were known to be unchanged."""
-    excuses = dict.fromkeys(entry.excuse for entry in checked.differences if entry.excuse)
-    doubt = "neither git nor the times of the files show that the model is as it was when the suite was recorded"
-    return [f"{doubt}; if it is, {excuse}" for excuse in excuses]
-
-
 def _show_new_counterexample(checked: SuiteResult) -> None:
-    """Show the first one, unless the explorer has found it: ``conclave run`` repeats that."""
+    """Show the first one, unless the explorer has found it: ``conclave run`` repeats that.
+
+    An older suite always gets it, since it may be the recorded verdict that is wrong.
+    """
     config = checked.configuration
     result = checked.run
     if result is None:
         return
+    outcomes = {entry.about for entry in checked.differences if entry.topic is Topic.OUTCOME}
     for verdict in filter(has_counterexample, result.verdicts):
-        is_repeated = config.engine == EXPLORER and verdict.engine != REPLAY
-        if verdict.outcome is not config.expected(verdict.property) and not is_repeated:
+        is_repeated = config.engine == EXPLORER and verdict.engine != REPLAY and not config.is_of_earlier_version
+        if verdict.property in outcomes and not is_repeated:
             assert verdict.trace is not None
             model = result.model if verdict.beyond else verdict.trace.model
             shown = simplify_traces(replace(result, model=model, verdicts=(verdict,)), explain=())
@@ -208,8 +205,8 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
         parts.append(f"skipped: {', '.join(texts)}")
     if statuses[Status.EXCUSED]:
         parts.append(f"excused: {plural(statuses[Status.EXCUSED], 'difference')}")
-    if statuses[Status.UNRECORDED]:
-        parts.append(f"not covered by the suite: {plural(statuses[Status.UNRECORDED], 'verdict')}")
+    if uncovered := sum(len({entry.about for entry in r.ledger.having(Status.UNRECORDED)}) for r in results):
+        parts.append(f"not covered by the suite: {plural(uncovered, 'verdict')}")
     return "".join(f"; {part}" for part in parts)
 
 

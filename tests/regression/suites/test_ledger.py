@@ -1,4 +1,4 @@
-"""What a suite says is checked, or counted as skipped; and only an old suite of an unchanged model is excused."""
+"""What a suite says is checked, or counted as skipped; and only an old suite is excused."""
 
 from __future__ import annotations
 
@@ -19,7 +19,6 @@ from conclave.checking.adapters.every_n import small_instances
 from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.regression.suites.bound_definitions import BoundFinder
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
-from conclave.regression.suites.history import History, history_of
 from conclave.regression.suites.record import record
 from conclave.regression.suites.suite import is_suite, read_suite
 from conclave.semantics.frontend.source import Origin
@@ -46,14 +45,6 @@ def check(status: int, *words: str) -> str:
     found, output = conclave("check", str(SUITE), *words)
     assert found == status, output
     return output
-
-
-def as_if_just_recorded() -> None:
-    """Create the suite anew, later than a copy of the folder would."""
-    text = SUITE.read_text()
-    SUITE.unlink()
-    time.sleep(0.3)
-    SUITE.write_text(text)
 
 
 def make_old() -> None:
@@ -105,46 +96,24 @@ def test_recovery_is_reported_beside_a_suite_that_never_covered_it() -> None:
 
 
 @pytest.mark.parametrize(
-    ("engine", "seat"),
+    ("engine", "seat", "status"),
     [
-        ("explorer", replace(SAFE, can_lead=False)),
-        middle("explorer", replace(SAFE, guard="late terms", bound="literal")),
-        middle("every-n", replace(SAFE, can_lead=False)),
+        ("explorer", replace(SAFE, can_lead=False), 0),
+        middle("explorer", replace(SAFE, guard="late terms", bound="literal"), 0),
+        middle("explorer", replace(SAFE, guard="any time", bound="literal"), 1),
+        middle("every-n", replace(SAFE, can_lead=False), 1),
+        middle("every-n", replace(SAFE, has_error=True), 1),
     ],
 )
-def test_only_an_old_suite_of_an_unchanged_model_is_excused(engine: str, seat: Seat) -> None:
+def test_the_times_of_files_do_not_decide_what_is_excused(engine: str, seat: Seat, status: int) -> None:
     write(replace(SAFE, bound=seat.bound), f'engine = "{engine}"')
     check(0, "--record")
     seat.write(MODEL)
-    as_if_just_recorded()
     check(1)
     make_old()
-    assert check(0).endswith("; excused: 1 difference\n")
-    seat.write(MODEL)
-    check(1)
-
-
-def test_git_tells_whether_the_model_has_changed() -> None:
-    def git(*words: str) -> None:
-        subprocess.run(["git", "-c", "user.name=A", "-c", "user.email=a@example.org", *words], check=True)
-
-    def history(folder: str = ".") -> History:
-        unload_edited()
-        return history_of(find_model(f"{folder}/seat.py")(), folder / SUITE)
-
-    write(SAFE, "states = 12")
-    os.utime(SUITE, (MODEL.stat().st_mtime,) * 2)
-    assert history() is History.UNKNOWN
-    git("init", "-q")
-    git("add", ".")
-    git("commit", "-qm", "Record")
-    assert history() is History.UNCHANGED
-    write(replace(SAFE, can_lead=False), "states = 12", "# a remark")
-    assert history() is History.CHANGED
-    git("commit", "-qam", "Change both")
-    assert history() is History.CHANGED
-    git("clone", "-q", "--depth=1", Path.cwd().as_uri(), "shallow")
-    assert history("shallow") is History.UNKNOWN
+    for seconds in (-1000, 1000):
+        os.utime(MODEL, (time.time() + seconds,) * 2)
+        assert check(status).endswith("; excused: 1 difference\n") == (status == 0)
 
 
 @pytest.mark.parametrize("bound", BOUNDS)
@@ -182,12 +151,9 @@ def test_the_digest_of_a_bound_is_the_same_in_every_python() -> None:
 def test_the_limits_of_version_0_7_open(bound: str, recorded: str, is_complete: bool) -> None:
     lines = ['engine = "auto"', 'only = ["uniqueness"]', 'properties = ["uniqueness"]']
     write(replace(SAFE, bound=bound), *lines, f'limits = {{ uniqueness = ["{recorded}"] }}')
-    MODEL.touch()
-    check(0 if is_complete else 1)
-    as_if_just_recorded()
     check(0)
     replace(SAFE, bound=bound, top=1).write(MODEL)
-    assert "a weaker one" in check(1)
+    assert ("a weaker one" in check(int(is_complete))) == is_complete  # as in that version
 
 
 @pytest.mark.parametrize("engine", ["induction", *map(middle, ["every-n", "bdd", "por", "simulate"])])

@@ -13,13 +13,20 @@ from typing import Any
 
 import pytest
 
+from conclave.base.deadline import Cause, OutOfTime
+from conclave.checking import run_engine
 from conclave.checking.loading import dependencies
+from conclave.checking.verdicts.unknown import all_unknown
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.regression.suites import result_cache as earlier
 from conclave.regression.suites.check_suites import SuiteOptions
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.result_cache import check_changed
 from conclave.regression.suites.suite import read_suite
 from conclave.semantics.native.kernels.load_kernels import kernel_cache_path, load_kernels
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run, Stop
+from tests.random_cases import middle
 
 PLAN = SuiteOptions(memory=256 << 20)
 
@@ -144,3 +151,26 @@ def test_editing_a_sibling_module_invalidates_the_entry(tmp_path: Path) -> None:
         return found["as_before"], found["states"]
 
     assert [checked(size) for size in (3, 3, 5)] == [(False, 3), (True, 3), (False, 5)]
+
+
+@pytest.mark.parametrize("lack", ["nothing", "time", "memory"])
+@pytest.mark.parametrize("engine", ["explorer", middle("auto")])
+def test_a_proof_that_covers_less_for_a_lack_is_not_kept(
+    lack: str, engine: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The searches with more early timeouts end early, and the property holds with fewer."""
+    dispatch = run_engine.dispatch
+
+    def short_of(request: Request, name: str) -> Run:
+        if lack == "nothing" or name != "explorer" or has_unstated_budget(request.model):
+            return dispatch(request, name)
+        if lack == "time":
+            raise OutOfTime("out of time")
+        return all_unknown(request, name, Stop(Cause.MEMORY, "out of memory"))
+
+    monkeypatch.setattr(run_engine, "dispatch", short_of)
+    model = Path(__file__).parents[2] / "released" / "15886f8" / "ties.py"
+    keys = f'parameters = {{ n = 2 }}\nengine = "{engine}"\nonly = ["uniqueness"]'
+    suite = f'model = "{model}:Tie"\n[[configuration]]\n{keys}'
+    assert check(tmp_path, suite)[0].as_expected
+    assert are_as_before(check(tmp_path, suite)) == [lack == "nothing"]

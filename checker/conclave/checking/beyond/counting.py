@@ -53,6 +53,7 @@ class Counted:
     is_interrupted: bool = False
     is_exact: bool = False
     unknown_since: dict[str, str] = field(default_factory=dict)
+    is_cut_short: bool = False
 
     @property
     def proved(self) -> list[str]:
@@ -153,7 +154,11 @@ def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
         holding = {}
     found = replace(found, unknown_since={v.property: v.unknown_since for v in run.verdicts if v.unknown_since})
     return replace(
-        found, counterexamples=traces | found.counterexamples, holding=holding, is_interrupted=run.interrupted
+        found,
+        counterexamples=traces | found.counterexamples,
+        holding=holding,
+        is_interrupted=run.interrupted,
+        is_cut_short=run.lacked_resources,
     )
 
 

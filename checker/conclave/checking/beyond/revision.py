@@ -14,6 +14,7 @@ from conclave.checking.verdicts.unknown import remedy_for
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.notes import CertificateNote
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 if TYPE_CHECKING:
@@ -44,6 +45,9 @@ def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
 
     counted = call_on_large_stack(lambda: _check_counted(request, result, names, scouts))
     result = replace(result, interrupted=result.interrupted or counted.is_interrupted)
+    result = replace(
+        result, is_cut_short=result.is_cut_short or counted.is_cut_short or request.deadline.remaining == 0
+    )
     remaining = 0.0 if result.interrupted else request.deadline.remaining
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
     try:
@@ -79,7 +83,7 @@ def _check_counted(request: Request, result: Run, names: list[str], scouts: Scou
     try:
         return report_on_copy(scouts, request) or copy.check(request)
     except GaveUp as problem:
-        return replace(copy.blank, is_interrupted=problem.cause is Cause.INTERRUPT)
+        return replace(copy.blank, is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
 
 
 def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
@@ -91,7 +95,7 @@ def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
             continue
         if path.is_file() and not path.is_symlink():  # the user may have named a stream
             path.unlink()
-        notes = [note for note in result.notes if not note.endswith(str(path))]
+        notes = [note for note in result.notes if not (isinstance(note, CertificateNote) and note.path == path)]
         notes.append(f"no certificate is kept: {final.property} is proved only with --bounded")
         result = replace(result, notes=tuple(notes))
     return result

@@ -53,7 +53,7 @@ def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tu
     verdicts = tuple(search.decided.get(verdict.property, verdict) for verdict in result.verdicts)
     known = {verdict.property for verdict in verdicts}
     errors = [verdict for name, verdict in search.decided.items() if name not in known and verdict.trace is not None]
-    result = replace(result, verdicts=(*errors, *verdicts))
+    result = replace(result, verdicts=(*errors, *verdicts), is_cut_short=result.is_cut_short or search.is_cut_short)
     if search.largest is not None:
         result = replace(result, unreached=search.largest.unreached)
     if stop is not None:
@@ -115,6 +115,7 @@ class _Search:
         """The note on why the open properties were only sampled."""
         self.decided: dict[str, Verdict] = {}
         self.covered = dict.fromkeys(names, FIRST_BUDGET)
+        self.is_cut_short = False
         self.largest: Run | None = None
         """The complete search with the most early timeouts."""
 
@@ -127,9 +128,11 @@ class _Search:
         remaining = self._request.deadline.remaining
         if _may_fit(first, 2):
             deadline = Deadline(None if remaining is None else _SEARCH_SHARE * remaining)
-            with suppress(OutOfTime):  # the verdicts then name a smaller bound
+            try:
                 self._ask(widest, deadline)
                 self._cover_a_bound(first, fallbacks, deadline)
+            except OutOfTime:  # the verdicts then name a smaller bound
+                self.is_cut_short = True
 
         temporal = {prop.name for prop, _ in self._request.selection.temporal}
         self.open = [name for name in self.open if name not in temporal]
@@ -160,6 +163,7 @@ class _Search:
         deadline.check_time()
         with time_limit(deadline):
             found = self._check(request, question.engine)
+        self.is_cut_short |= found.lacked_resources
         if self.largest is None and found.figures is not None and found.figures.complete:
             self.largest = found
         for verdict in found.verdicts:

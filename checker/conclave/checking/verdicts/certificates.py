@@ -14,6 +14,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Property
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
@@ -71,7 +72,7 @@ def write_every_n_certificate(
         save_certificate(path, render(CertificateSubject(request.name, tuple(settings), verdict.property)))
     except NotSmtLib as problem:
         return verdict, f"no certificate is written: {problem}"
-    return replace(verdict, certificate=path), f"the certificate is in {path}"
+    return replace(verdict, certificate=path), certificate_note(path)
 
 
 def save_certificate(path: Path, text: str) -> None:

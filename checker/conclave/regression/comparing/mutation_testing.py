@@ -47,6 +47,7 @@ from conclave.regression.comparing.timing import changed_durations, further_diff
 from conclave.regression.suites.compare import compare
 from conclave.regression.suites.dead_rules import dead_rules
 from conclave.regression.suites.deciding import decide
+from conclave.regression.suites.earlier_questions import with_earlier_answers
 from conclave.regression.suites.excuses import with_excuses
 from conclave.regression.suites.ledger import Status, Topic
 from conclave.regression.suites.suite import RULES_VERSION, Configuration
@@ -180,7 +181,10 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
     model = find_model(configuration.model)
     config = replace(configuration, bounds=None)
-    checked = with_excuses(compare(config, _check(model, config, Deadline())))
+    checked = compare(config, _check(model, config, Deadline()))
+    if config.is_of_earlier_version:
+        checked = with_earlier_answers(_request(model, config), checked)
+    checked = with_excuses(checked)
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         remedy = "fix this first: mutants are detected by comparing with the expected results"

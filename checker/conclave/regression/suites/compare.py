@@ -112,9 +112,7 @@ class _PropertyEntries:
         elif verdict.is_final and name not in self._named and name in unclaimed_properties(type(self._result.model)):
             yield replace(outcome, status=Status.UNRECORDED)  # only --property asks for it
         else:
-            yield outcome
-            if outcome.status is Status.MET:
-                yield from _detail_entries(self._config, self._result, verdict)
+            yield from verdict_entries(self._config, self._result, verdict)
 
     def _is_new(self, name: str) -> bool:
         """Return whether nobody asks for a property that the version which recorded the suite has left out."""
@@ -125,6 +123,13 @@ class _PropertyEntries:
             return False
         is_lock = isinstance(model, Coordination) or (takes_turns(model) and Traits.of(model).has_editable_rules)
         return model.crashes == 0 or is_lock
+
+
+def verdict_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
+    outcome = _outcome_entry(configuration, verdict)
+    yield outcome
+    if outcome.status is Status.MET:
+        yield from _detail_entries(configuration, result, verdict)
 
 
 def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:

@@ -143,7 +143,7 @@ class _Decision:
         deadline = self._deadline(seconds)
         result = run_engine(replace(request, deadline=deadline), engine)
         if deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
-            result = replace(result, interrupted=False)
+            result = replace(result, interrupted=False, is_cut_short=True)
 
         self._results.append(result)
         self._left_out |= result.left_out
@@ -177,6 +177,7 @@ class _Decision:
             verdicts=withdraw_uncovered([self.verdicts[name] for name in names]),
             figures=None,
             rules=(),
+            is_cut_short=any(result.lacked_resources for result in results),
             notes=tuple(note for result in results for note in result.notes),
             assumptions=tuple(dict.fromkeys(line for result in results for line in result.assumptions)),
             left_out={name: reason for name, reason in self._left_out.items() if name not in names},

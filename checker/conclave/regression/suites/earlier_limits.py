@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.regression.suites.bound_definitions import BoundFinder, assigned
 from conclave.regression.suites.limits import as_assumption
@@ -62,8 +63,9 @@ def _present_form(text: str) -> str:
 def _has_earlier_form(model: Model, condition: str, recorded: Collection[str]) -> bool:
     if not any(re.match(rf"{re.escape(condition)}($|, where |, with definitions )", form) for form in recorded):
         return False
-    # For actors and programs, the definitions were those of Conclave's own rules.
-    return not Traits.of(model).has_editable_rules or _earlier_form(model, condition) in recorded
+    # The definitions of actors, programs and shipped models are Conclave's own, and each version words them anew.
+    is_authors = Traits.of(model).has_editable_rules and is_user_class(type(model))
+    return not is_authors or _earlier_form(model, condition) in recorded
 
 
 def _earlier_form(model: Model, condition: str) -> str:
@@ -74,24 +76,14 @@ def _earlier_form(model: Model, condition: str) -> str:
     return f"{condition}, where {text}" if text else condition
 
 
-def _is_complete(model: Model, condition: str) -> bool:
-    """Return whether that form has every number that the bound reads. It lacks types and derived values."""
-    definitions = _Definitions(model)
-    list(definitions.of_bound(condition))
-    values = BoundFinder(model).define(condition, with_branches=False).values
-    numbers = {name for name, text in values.items() if ":" not in text}  # the others are of enums
-    return numbers <= {*definitions.names, "Node"}  # the suite gives the number of nodes
-
-
 class _Definitions:
-    """The constants, local names and helpers that were recorded with a bound. ``names``: those with a known value."""
+    """The constants, local names and helpers that were recorded with a bound."""
 
     def __init__(self, model: Model) -> None:
         self._model = model
         self._finder = BoundFinder(model)
         self._shown = self._finder.shown
         self._visited: set[ast.AST] = set()
-        self.names = set(self._shown)
 
     def of_bound(self, text: str) -> Iterator[str]:
         for source, call in self._finder.bounds(text):
@@ -124,7 +116,6 @@ class _Definitions:
 
     def _of_value(self, name: str, value: object) -> Iterator[str]:
         if isinstance(value, int | float | str | tuple | list | dict | range):
-            self.names.add(name)
             yield f"{name} = {value}"
         for source in (source for source in self._finder.sources if source.function.__name__ == name):
             for statement in source.body[source.function.__doc__ is not None :]:

@@ -65,11 +65,16 @@ def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
         if error.property not in verdicts or verdicts[error.property].outcome is not Outcome.MODEL_ERROR:
             verdicts[error.property] = error
     left_out = {name: reason for name, reason in result.left_out.items() if name not in verdicts}
-    return replace(result, verdicts=tuple(verdicts.values()), left_out=left_out)
+    return replace(
+        result,
+        verdicts=tuple(verdicts.values()),
+        left_out=left_out,
+        is_cut_short=result.is_cut_short or test.is_cut_short,
+    )
 
 
 def _with_leaderless_runs_marked(result: Run) -> Run:
-    if not any(note.startswith(NO_LIVE_LEADER) for note in result.notes):
+    if not result.has_no_live_leader:
         return result
     verdicts = list(result.verdicts)
     for k, verdict in enumerate(verdicts):
@@ -91,12 +96,14 @@ class _Test:
         self._is_every_n = is_every_n and "n" in request.model.parameters
         self.errors: list[Verdict] = []
         self.vacuous: dict[str, str] = {}
+        self.is_cut_short = False
 
     def run(self) -> None:
         reasons: dict[str, list[str | None]] = {}
         for model in self._instances():
             verdicts = search_instance(self._request, model, self._names)
             self._request.deadline.check_time()
+            self.is_cut_short |= any(verdict.lacked_resources for verdict in verdicts)
             self.errors = [verdict for verdict in verdicts if verdict.outcome is Outcome.MODEL_ERROR]
             if self.errors:
                 return

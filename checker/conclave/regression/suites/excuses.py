@@ -1,17 +1,17 @@
-"""Excuses the differences that a correction of Conclave explains, in a suite that was recorded before it.
+"""Turns a difference into a warning if only a version later than the suite's finds it.
 
-A difference is excused if the suite may be older than the correction, and the model has not changed since. If the
-history of the model is unknown, the file itself has to show that it has recorded the mistake.
+That is so if the question of the suite's version still has the recorded answer (``earlier_questions.py``), or if the
+difference comes from a test that this version did not make. Only the suite and the verdicts decide it.
+
+A counterexample to the earlier question and a model error are never excused: if the model is unchanged, they show that
+the recorded verdict was wrong. Nor is a proof of uniqueness without any leader, if nothing else would notice that.
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from conclave.base.deadline import Cause
-from conclave.language.election import Election, has_lasting_cuts, takes_turns
-from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.regression.suites.history import History, history_of
+from conclave.regression.suites.compare import verdict_entries
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
@@ -21,8 +21,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
-_LAST_MACHINE_WITHOUT_VACUITY = 3
-_ABOUT_HEARING = ("agreement", "no stuck state", "recovery", "no dead end")
+_OTHER_QUESTION = "the question that an earlier version asked still has the recorded answer, but today's has not"
 
 
 @dataclass(frozen=True)
@@ -30,10 +29,7 @@ class _Difference:
     entry: Entry
     configuration: Configuration
     run: Run
-
-    @property
-    def verdict(self) -> Verdict | None:
-        return next((verdict for verdict in self.run.verdicts if verdict.property == self.entry.about), None)
+    verdict: Verdict | None
 
     @property
     def expected(self) -> Outcome:
@@ -45,14 +41,6 @@ class _Difference:
         return present is not None and (self.configuration.machine or 1) < present
 
 
-@dataclass(frozen=True)
-class _Excuse:
-    """``is_evident``: whether the suite shows the mistake, so that the model need not be known to be unchanged."""
-
-    text: str
-    is_evident: bool = False
-
-
 def with_excuses(checked: SuiteResult) -> SuiteResult:
     """Mark the differences that are excused. The shipped suites are always of the present version."""
     config = checked.configuration
@@ -60,42 +48,51 @@ def with_excuses(checked: SuiteResult) -> SuiteResult:
     if result is None or checked.interrupted or config.is_shipped or not config.is_recorded:
         return checked
 
-    found = {entry: _find_excuse(_Difference(entry, config, result)) for entry in checked.ledger.having(Status.DIFFERS)}
-    if not any(found.values()):
-        return checked
+    verdicts = {verdict.property: verdict for verdict in result.verdicts}
+    asked_again = {answer.property for answer in checked.earlier_answers}
+    others = (entry for entry in checked.ledger if entry.about not in asked_again)
+    entries = [_excused(_Difference(entry, config, result, verdicts.get(entry.about))) for entry in others]
+    for answer in checked.earlier_answers:
+        present = [entry for entry in checked.ledger if entry.about == answer.property]
+        earlier = [_excused(_Difference(e, config, result, answer)) for e in verdict_entries(config, result, answer)]
+        entries += _by_earlier_answer(present, Ledger(tuple(earlier)))
+    return replace(checked, ledger=Ledger(tuple(entries)))
 
-    history = history_of(result.model, config.suite)
-    return replace(checked, ledger=Ledger(tuple(_excused(e, found.get(e), history) for e in checked.ledger)))
+
+def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
+    """Return the entries of one property, which fail if and only if those of the earlier question do."""
+    if earlier.passes:
+        return [_with_excuse(entry, _OTHER_QUESTION) for entry in present]
+    changed = [entry for entry in earlier.failures if entry not in present]
+    return [*present, *(replace(e, actual=f"{e.actual}, as the suite's version defines it") for e in changed)]
 
 
-def _excused(entry: Entry, excuse: _Excuse | None, history: History) -> Entry:
-    if excuse is None or history is History.CHANGED:
+def _excused(difference: _Difference) -> Entry:
+    if difference.entry.status is not Status.DIFFERS:
+        return difference.entry
+    excuses = (explain(difference) for explain in _CORRECTIONS)
+    return _with_excuse(difference.entry, next(filter(None, excuses), None))
+
+
+def _with_excuse(entry: Entry, excuse: str | None) -> Entry:
+    if excuse is None or entry.status is not Status.DIFFERS:
         return entry
-    if history is History.UNCHANGED or excuse.is_evident:
-        return replace(entry, status=Status.EXCUSED, excuse=excuse.text)
-    return replace(entry, excuse=excuse.text)
+    return replace(entry, status=Status.EXCUSED, excuse=excuse)
 
 
-def _find_excuse(difference: _Difference) -> _Excuse | None:
-    if difference.entry.topic is Topic.REASON:
-        return None
-    for version, explain in _CORRECTIONS:
-        if difference.configuration.may_predate(version) and (excuse := explain(difference)):
-            return excuse
-    return None
-
-
-def _other_sizes(difference: _Difference) -> _Excuse | None:
+def _other_sizes(difference: _Difference) -> str | None:
     """The rules of a program are Conclave's own, and change with the virtual machine as the sizes do."""
     if difference.entry.topic is Topic.SIZE and difference.is_of_earlier_machine:
-        return _Excuse("an earlier version recorded other sizes", is_evident=True)
+        return "an earlier version recorded other sizes"
     return None
 
 
-def _false_alarm(difference: _Difference) -> _Excuse | None:
+def _false_alarm(difference: _Difference) -> str | None:
     config = difference.configuration
     verdict = difference.verdict
     if verdict is None or verdict.outcome is not Outcome.HOLDS or difference.entry.topic is not Topic.OUTCOME:
+        return None
+    if not config.is_of_earlier_version:
         return None
 
     # A model error keeps the other properties from being decided.
@@ -103,101 +100,60 @@ def _false_alarm(difference: _Difference) -> _Excuse | None:
     reason = Advisor.of(difference.run.model).corrections_since(config.machine or 1).get(name)
     if reason is None or config.expected(name) not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
         return None
-    return _Excuse(f"an earlier version recorded a false alarm: {reason}", is_evident=config.machine is not None)
+    return f"an earlier version recorded a false alarm: {reason}"
 
 
-def _missed_vacuity(difference: _Difference) -> _Excuse | None:
+def _later_doubt(difference: _Difference) -> str | None:
+    verdict = difference.verdict
+    if verdict is None or verdict.outcome is not Outcome.UNKNOWN or difference.entry.topic is not Topic.OUTCOME:
+        return None
+    if verdict.unknown_since and difference.configuration.may_predate(verdict.unknown_since):
+        return f"versions before {verdict.unknown_since} did not make the test that leaves this open"
+    return None
+
+
+def _missed_vacuity(difference: _Difference) -> str | None:
     config = difference.configuration
     verdict = difference.verdict
-    if verdict is None or difference.entry.topic is not Topic.VACUITY or not config.sizes:
+    if verdict is None or not verdict.vacuous or difference.entry.topic is not Topic.VACUITY:
         return None
-    if not (verdict.is_leaderless or verdict.is_met_initially) or (config.machine or 1) > _LAST_MACHINE_WITHOUT_VACUITY:
+    if verdict.property == "uniqueness" and not _may_have_had_no_leader(difference):
         return None
-    return _Excuse("versions before 0.7.0 missed this vacuity", is_evident=config.machine is not None)
+    if verdict.engine != EXPLORER and config.may_predate("0.8.0"):
+        return "versions before 0.8.0 did not test whether a proof is vacuous"
+    if (verdict.is_leaderless or verdict.is_met_initially) and config.sizes and config.may_predate("0.7.0"):
+        return "versions before 0.7.0 missed this vacuity"
+    return None
 
 
-def _beyond_horizon(difference: _Difference) -> _Excuse | None:
-    verdict = difference.verdict
-    if verdict is None or difference.entry.topic is not Topic.OUTCOME or not _is_due_to_horizon(verdict):
-        return None
-    if difference.expected not in (Outcome.HOLDS, Outcome.UNKNOWN):
-        return None
-    is_evident = difference.configuration.machine is not None and difference.is_of_earlier_machine
-    return _Excuse("the recorded results are true only within the bounds", is_evident)
+def _may_have_had_no_leader(difference: _Difference) -> bool:
+    """Without sizes or a verdict on termination, nothing else would notice that a model has lost its leaders."""
+    return bool(difference.configuration.sizes) or "termination" in difference.configuration.properties
 
 
-def _liveness_at_horizon(difference: _Difference) -> _Excuse | None:
+def _liveness_at_horizon(difference: _Difference) -> str | None:
+    """Only for a verdict that was no proof, so no guarantee is lost."""
     config = difference.configuration
     verdict = difference.verdict
     if verdict is None or verdict.property not in [prop.name for prop in temporal_properties(difference.run.model)]:
         return None
     if difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY) or verdict.vacuous:
         return None
-
     has_bound = bool(verdict.horizon) or config.bounded is not None
-    if not (_is_due_to_horizon(verdict) or (verdict.outcome is Outcome.HOLDS and has_bound)):
+    if not (verdict.beyond or (verdict.outcome is Outcome.HOLDS and has_bound)):
         return None
-    has_shown_nothing = verdict.property in config.vacuous or difference.expected is not Outcome.HOLDS
-    text = "version 0.8.0 corrects temporal properties whose runs get to the horizon"
-    return _Excuse(text, is_evident=has_shown_nothing and config.bounded is not None)
 
-
-def _recovery_after_every_fault(difference: _Difference) -> _Excuse | None:
-    """Recovery assumes that wrong suspicions stop, and asks less of leaders that take turns."""
-    verdict = difference.verdict
-    model = difference.run.model
-    if verdict is None or verdict.property != "recovery" or not isinstance(model, Election):
-        return None
-    if verdict.outcome is not Outcome.HOLDS or difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY):
-        return None
-    is_lock = takes_turns(model) and Traits.of(model).has_editable_rules
-    if model.wrong_suspicions != UNLIMITED and not is_lock:
-        return None
-    return _Excuse("version 0.8.0 corrects the definition of recovery", is_evident=_has_recorded_sizes(difference))
-
-
-def _cut_off_nodes(difference: _Difference) -> _Excuse | None:
-    """The property holds, or has another counterexample. Recovery may also fail for a leader of a minority."""
-    verdict = difference.verdict
-    model = difference.run.model
-    if verdict is None or verdict.property not in _ABOUT_HEARING or not isinstance(model, Election):
-        return None
-    was_too_strict = difference.expected is not Outcome.HOLDS
-    if not has_lasting_cuts(model) or not (was_too_strict or verdict.property == "recovery"):
-        return None
-    text = "version 0.8.0 corrects what is required if links stay broken"
-    return _Excuse(text, is_evident=_has_recorded_sizes(difference))
-
-
-def _has_recorded_sizes(difference: _Difference) -> bool:
-    figures = difference.run.figures
-    sizes = difference.configuration.sizes
-    return figures is not None and bool(sizes) and all(getattr(figures, name) == size for name, size in sizes.items())
-
-
-def _empty_proof(difference: _Difference) -> _Excuse | None:
-    verdict = difference.verdict
-    if verdict is None or difference.configuration.engine == EXPLORER:
-        return None
-    if verdict.vacuous and difference.entry.topic is Topic.VACUITY:
-        return _Excuse("versions before 0.8.0 did not test whether a proof is vacuous")
-    if verdict.outcome is Outcome.MODEL_ERROR and difference.expected is Outcome.HOLDS:
-        return _Excuse("versions before 0.8.0 did not look for the model errors that a proof leaves out")
+    if config.may_predate("0.8.0") and (verdict.property in config.vacuous or difference.expected is not Outcome.HOLDS):
+        return "version 0.8.0 corrects temporal properties whose runs get to the horizon"
+    if config.may_predate("0.9.0") and difference.expected is Outcome.UNKNOWN and config.sizes:
+        return "version 0.9.0 decides more temporal properties whose runs get to the horizon"
     return None
 
 
-def _is_due_to_horizon(verdict: Verdict) -> bool:
-    return bool(verdict.beyond) or verdict.cause is Cause.HORIZON
-
-
-_CORRECTIONS: tuple[tuple[str, Callable[[_Difference], _Excuse | None]], ...] = (
-    ("0.8.0", _liveness_at_horizon),
-    ("0.8.0", _recovery_after_every_fault),
-    ("0.8.0", _cut_off_nodes),
-    ("0.8.0", _empty_proof),
-    ("0.8.0", _other_sizes),
-    ("0.7.0", _false_alarm),
-    ("0.7.0", _missed_vacuity),
-    ("0.7.0", _beyond_horizon),
+_CORRECTIONS: tuple[Callable[[_Difference], str | None], ...] = (
+    _later_doubt,
+    _liveness_at_horizon,
+    _missed_vacuity,
+    _other_sizes,
+    _false_alarm,
 )
-"""Each with the first version that has it. ``RULES_VERSION`` is the latest of these."""

@@ -31,6 +31,8 @@ class SuiteResult:
     new_runs: Mapping[str, str] = field(default_factory=dict)
     """The files of counterexamples that recording adds, by their paths from the suite's folder."""
     seconds: float = 0.0
+    earlier_answers: tuple[Verdict, ...] = ()
+    """The verdicts on the question of the version that recorded the suite, as far as that was asked."""
 
     @property
     def differences(self) -> tuple[Entry, ...]:
@@ -81,9 +83,7 @@ class SuiteResult:
         config = self.configuration
         if self.run is None or not self.differences or config.is_shipped:
             return []
-        is_recent = bool(config.properties)  # the two releases below did not record properties
-        fixes = [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
-        return [fix for fix in fixes if not (is_recent and fix.after in ("2360ba6", "8c74324"))]
+        return [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
 
     @property
     def interrupted(self) -> bool:

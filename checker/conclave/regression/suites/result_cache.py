@@ -24,7 +24,8 @@ from conclave.checking.loading.dependencies import are_untouched, checker_files,
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.regression.suites.check_suites import SuiteOptions, bound_model, check_all, judge
-from conclave.regression.suites.compare import add_cross_checks
+from conclave.regression.suites.compare import add_cross_checks, compare
+from conclave.regression.suites.earlier_questions import earlier_questions
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import UNTIL, Configuration
@@ -144,7 +145,11 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
     try:
         cached = from_bytes(data, lambda: bound_model(configuration))
         assert cached.run is not None
-        checked = judge(configuration, cached.run, options)
+        # Which earlier questions are asked depends on the expectations, and recording asks none.
+        answers = cached.earlier_answers if cached.configuration == configuration else ()
+        if not answers and earlier_questions(compare(configuration, cached.run, options.properties)):
+            return None
+        checked = judge(configuration, cached.run, options, answers)
     except (ConclaveError, ReplayError):  # an invalid expectation or a stale run: the real check decides
         return None
 
@@ -158,7 +163,7 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
 def _is_final(checked: SuiteResult) -> bool:
     """Return whether more time or memory could not change the result."""
     result = checked.run
-    if result is None or checked.interrupted:
+    if result is None or checked.interrupted or result.lacked_resources:
         return False
 
     config = checked.configuration

@@ -44,6 +44,7 @@ from typing import Any
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
+from conclave.base.version import version_key
 from conclave.language.election import Election
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
@@ -63,6 +64,8 @@ NO_VIOLATION_FOUND = "no violation found"
 
 RULES_VERSION = "0.9.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
+
+_MACHINE_OF_0_7 = 4
 
 _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
@@ -121,11 +124,21 @@ class Configuration:
     def is_shipped(self) -> bool:
         return self.suite.resolve().parent == _shipped_folder().resolve()
 
+    @property
+    def is_of_earlier_version(self) -> bool:
+        """The shipped suites are always held to the present questions."""
+        return self.may_predate(RULES_VERSION) and not self.is_shipped
+
     def may_predate(self, version: str) -> bool:
         """Return whether the file leaves it possible that a version before ``version`` has recorded the results."""
         has_keys_of_0_7 = self.bounded is not None or self.limits is not None or self.only or self.replay
-        earliest = self.recorded_with or ("0.7.0" if has_keys_of_0_7 else "0.1.0")
-        return self.is_recorded and _version_key(earliest) < _version_key(version)
+        if self.recorded_with:
+            earliest = self.recorded_with
+        elif has_keys_of_0_7 or (self.machine or 0) >= _MACHINE_OF_0_7:
+            earliest = "0.7.0"
+        else:
+            earliest = "0.3.0" if self.properties else "0.1.0"
+        return self.is_recorded and version_key(earliest) < version_key(version)
 
     @property
     def record_command(self) -> str:
@@ -148,10 +161,6 @@ class Configuration:
 
     def expected(self, name: str) -> Outcome:
         return self.expect.get(name, Outcome.HOLDS)
-
-
-def _version_key(version: str) -> list[int]:
-    return [int(part) for part in version.split(".")]
 
 
 def _line_of(path: Path, index: int, key: str) -> int:

@@ -7,7 +7,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
 from conclave.regression.suites.evidence import is_unrefuted
-from conclave.regression.suites.ledger import Entry, Status, Topic, compared
+from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared
 from conclave.regression.suites.limits import assumptions_of
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
@@ -41,6 +41,8 @@ def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[st
 def assumption_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
     """A new assumption is a difference, unless the version that recorded the suite did not store its kind."""
     name = verdict.property
+    if configuration.sizes and name not in (NO_MODEL_ERROR.name, *configuration.properties):
+        return  # the property is newer than the suite, so no proof of it is recorded
     recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model)
     if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
         recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
@@ -50,10 +52,14 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
-    elif configuration.is_recorded and not configuration.is_shipped:
+    elif configuration.is_of_earlier_version:
         for one in new:
             if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
                 yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
+
+
+def without_unrecorded_assumptions(ledger: Ledger) -> Ledger:
+    return Ledger(tuple(e for e in ledger if e.topic is not Topic.LIMITS or e.status is not Status.UNRECORDED))
 
 
 def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with_limits: bool) -> list[Assumption]:

@@ -50,7 +50,8 @@ from conclave.semantics.compiler.symbolic_values import (
 from conclave.semantics.compiler.tabulation import tabulate
 from conclave.semantics.compiler.typed_values import from_plain, integer, truth, unwrap
 from conclave.semantics.frontend.core import Builtin
-from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.last_tick import kind_of_bounds_in
+from conclave.semantics.results.limits import Limit
 from conclave.semantics.transitions.expr import Expr
 
 
@@ -68,7 +69,8 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     evaluator.context.reach(node, condition.leaf)
     if IGNORES_BOUNDS not in vars(model) and not is_lifted(model):
         text = node.arguments[0].at.simplified_text(shown)
-        evaluator.context.bound(condition.leaf, Limit(LimitKind.WITHIN, text))
+        kind = kind_of_bounds_in(evaluator.call_stack[-1].function.source.function)
+        evaluator.context.bound(condition.leaf, Limit(kind, text))
     return NONE
 
 

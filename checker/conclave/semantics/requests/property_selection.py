@@ -20,6 +20,7 @@ from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
     inapplicable_properties,
     normalize_property_name,
+    properties_of_0_7,
     superseded_properties,
     unclaimed_properties,
 )
@@ -69,7 +70,9 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         states += disambiguate(model, lemmas_of(model))
         if NO_STARVED_TIMEOUT.name in names:
             temporal.append(NO_STARVED_TIMEOUT)
-        temporal += [prop for prop in superseded_properties(type(model)).values() if prop.name in names]
+        earlier = [*superseded_properties(type(model)).values(), *properties_of_0_7(type(model)).values()]
+        states += [prop for prop in earlier if prop.name in names and isinstance(prop, Property)]
+        temporal += [prop for prop in earlier if prop.name in names and isinstance(prop, TemporalProperty)]
 
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     selected, left_out = _select_names(model, valid, names)

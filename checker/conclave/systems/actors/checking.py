@@ -28,7 +28,6 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
-from conclave.semantics.results.last_tick import with_last_tick_named
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
@@ -96,7 +95,7 @@ class ActorCheck:
         result = _with_findings(model, result, engine)
         with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
             result = withhold_if_time_stops(quiet, result)
-        return with_last_tick_named(_reword_reasons(self._audit(request, result)))
+        return _reword_reasons(self._audit(request, result))
 
     def _search(self, request: Request, engine: str) -> Run:
         def on_verdict(verdict: Verdict) -> None:

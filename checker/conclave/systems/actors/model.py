@@ -17,6 +17,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, receive, rule, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, count_down, runs
+from conclave.semantics.results.last_tick import declares_last_tick
 from conclave.systems.actors.constants import ActorConstants
 from conclave.systems.actors.numbering import LookupKind
 from conclave.systems.actors.tables import (
@@ -204,11 +205,14 @@ class ActorSystem(Election):
     def _is_suspected(self, i: int, j: int) -> bool:
         return self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
 
+    @declares_last_tick
+    def _end_after_last_tick(self, now: int) -> None:
+        within(now <= self.last_tick)
+
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         key = self._key(i, kind, payload, sender, way)
         if self._tables.clock >= 0 and kind != CRASH and self._view(i, TIMERS + self._tables.clock) == TIMED:
-            now = self.last_tick + 1 - self._left(i, self._tables.clock)
-            within(now <= self.last_tick)
+            self._end_after_last_tick(self.last_tick + 1 - self._left(i, self._tables.clock))
         is_within = not self._constants.has_bound or look_up(self._tables.steps, key, WITHIN) == 1
         within(is_within)
         self.actor[i] = look_up(self._tables.steps, key, AFTER)

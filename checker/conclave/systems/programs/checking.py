@@ -31,6 +31,7 @@ from conclave.semantics.requests.simulation_options import BRIEF_RUNS, RUNS, SEE
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.merging import merge
+from conclave.semantics.results.notes import time_note
 from conclave.semantics.results.outage import NO_LIVE_LEADER, Outage
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import (
@@ -104,7 +105,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     if found and not interrupted:  # the alarm may have ended its replay
         verdicts.confirm(found[-1])
     tally = simulation.tally
-    note = f"{plural(tally.runs, 'random run')}, {plural(tally.steps, 'step')}, {request.deadline.elapsed:.2f} s in all"
+    note = time_note(request.deadline.elapsed, plural(tally.runs, "random run"), plural(tally.steps, "step"))
     states = (NO_MODEL_ERROR, *request.selection.states)
     stop = Stop(Cause.INCONCLUSIVE, f"no violation in {tally}")
     builder = verdicts.builder(tally)
@@ -437,7 +438,7 @@ def _with_remarks(result: Run, tally: Tally) -> Run:
     is_open = any(v.property == "uniqueness" and v.outcome is Outcome.UNKNOWN for v in result.verdicts)
     if is_open and tally.runs and not tally.has_had_leader and not _has_model_error(result):
         parts = f"{NO_LIVE_LEADER}, so uniqueness may be vacuous", tally.leaderless_cause
-        result = replace(result, notes=(*result.notes, "; ".join(filter(None, parts))))
+        result = replace(result, notes=(*result.notes, "; ".join(filter(None, parts))), has_no_live_leader=True)
     return with_tiny_tick(result, tally.tiny_tick)
 
 

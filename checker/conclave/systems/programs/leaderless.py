@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.language.classes.overriding import override
 from conclave.language.data.domains import Range, Set, Var
-from conclave.language.rules import invariant, when, within
+from conclave.language.rules import invariant, when
 from conclave.language.timers import count_down, runs
 from conclave.systems.actors.model import CRASH, MESSAGE
 from conclave.systems.programs.links import RESET
@@ -40,7 +40,7 @@ class LeaderlessSystem(ProgramSystem):
 
         if self._is_leaderless():
             last_tick = all(not self._constants.is_absolute[i] or self._reading(i) > 0 for i in self.Member)
-            within(last_tick)
+            self._end_unless_before(last_tick)
             self.leaderless_ticks = min(self.leaderless_ticks + ticks, self._constants.allowed_ticks + 1)
         else:
             self.leaderless_ticks = 0

@@ -16,6 +16,7 @@ from conclave.language.params import Param
 from conclave.language.rules import fault, receive, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, skip_ticks
+from conclave.semantics.results.last_tick import declares_last_tick
 from conclave.systems.actors.model import CRASH, MESSAGE, Numbered
 from conclave.systems.actors.tables import RUNNING
 from conclave.systems.programs.config import ADDED_SETTINGS
@@ -105,12 +106,13 @@ class ProgramSystem(ProgramLinks):
         has_arrived = any(self._machine(i, AWAITED) == j + 1 and self._is_arriving(j, i) for j in self.Member)
         return has_arrived and self._reading(i) < self._machine(i, LATE)
 
+    @declares_last_tick
+    def _end_unless_before(self, last_tick: bool) -> None:
+        within(last_tick)  # the scope names the bound by its variable
+
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         if kind != CRASH and True in self._constants.is_absolute:
-            last_tick = (
-                not self._constants.is_absolute[i] or self._reading(i) > 0
-            )  # the scope names the bound by its variable
-            within(last_tick)
+            self._end_unless_before(not self._constants.is_absolute[i] or self._reading(i) > 0)
         super()._take(i, kind, payload, sender, way)
         self.tcp_is_lossy[i] = False
         if self.__has_preemptions__ and self.preemptions != 0 and self._view(i, RUNNING) == 1:

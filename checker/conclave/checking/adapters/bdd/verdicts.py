@@ -47,6 +47,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD
+from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import (
@@ -271,7 +272,7 @@ class BddCheck:
         settings = tuple(f"{key}={value}" for key, value in shown_parameters(self._request.model).items())
         origin = CertificateSubject(self._request.name, settings, name)
         save_certificate(path, script.certificate(origin))
-        self._notes.append(f"the certificate is in {path}")
+        self._notes.append(certificate_note(path))
 
     def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
         """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""

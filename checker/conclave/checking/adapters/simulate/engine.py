@@ -29,6 +29,7 @@ from conclave.semantics.requests.progress import Progress, RateMeter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.notes import time_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
@@ -100,8 +101,7 @@ class Simulation:
     def notes(self) -> Iterator[str]:
         rules = self.request.model.rules
         taken = self._walker.taken[: len(rules)]  # the remaining labels cross the horizon
-        seconds = f"{self.request.deadline.elapsed:.2f} s in all"
-        yield f"{plural(self.runs, 'random run')}, {plural(sum(taken), 'step')}, {seconds}"
+        yield time_note(self.request.deadline.elapsed, plural(self.runs, "random run"), plural(sum(taken), "step"))
         if any(taken):
             counts = [f"{rule.name} {format_count(count)}" for rule, count in zip(rules, taken, strict=False) if count]
             yield f"steps by rule: {', '.join(counts)}"

@@ -39,6 +39,7 @@ from conclave.semantics.compiler.size_limits import compile_limits
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
@@ -417,7 +418,7 @@ def _attach_certificate(
     missing = write_certificate(path, request.name, request.model, prop, goal=goal, result=result)
     if missing:
         return verdict, missing
-    return replace(verdict, certificate=path), f"the certificate is in {path}"
+    return replace(verdict, certificate=path), certificate_note(path)
 
 
 class BoundedSearchEngine(SymbolicEngine):
@@ -525,7 +526,7 @@ class InductionEngine(SymbolicEngine):
         notes = []
         if certificate is not None and any(verdict.certificate for verdict in verdicts.values()):
             save_certificate(certificate, check.certificate_text)
-            notes.append(f"the certificate is in {certificate}")
+            notes.append(certificate_note(certificate))
         elif certificate is not None:
             notes.append(f"no certificate is written: {chosen.temporal[0][0].name} is not proved")
         merged = {**others, **verdicts, **others}  # the state properties come first

@@ -1,0 +1,25 @@
+"""The notes that a later stage revises. It finds them by their class, so their wording is free."""
+
+from pathlib import Path
+
+
+class TimeNote(str):
+    """How long a check took. ``work`` says what was done in that time."""
+
+    work: tuple[str, ...]
+
+
+class CertificateNote(str):
+    path: Path
+
+
+def time_note(seconds: float, *work: str) -> str:
+    note = TimeNote(", ".join([*work, f"{seconds:.2f} s in all"]))
+    note.work = work
+    return note
+
+
+def certificate_note(path: Path) -> str:
+    note = CertificateNote(f"the certificate is in {path}")
+    note.path = path
+    return note

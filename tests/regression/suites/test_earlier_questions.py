@@ -1,0 +1,76 @@
+"""An older suite passes if and only if the question of its version has the recorded answer."""
+
+from itertools import product
+from pathlib import Path
+
+import pytest
+
+from tests.random_cases import middle
+from tests.regression.suites.test_false_passes import conclave
+
+SOURCE = """
+from conclave import *
+class Handover(Election):
+    claims = ("recovery",)
+    is_done = Var(bool)
+    @rule(fair={fair!r})
+    def hand_over(self):
+        when(not self.is_done)
+        self.is_done = True
+    def is_leader(self, i):
+        return self.is_done and (i == 1 or {has_rival})
+    def leader_of(self, i):
+        return 1 if self.is_done else None
+"""
+SPLIT = """
+from conclave import *
+class Split(Election):
+    leader = Map(Election.Node, Optional(Election.Node), initial=0)
+    @rule(i=Election.Node)
+    def give_up(self, i):
+        when({gives_up} and i == 1 and not self.reaches(0, 1) and self.leader[i] == 0)
+        self.leader[i] = None
+    def is_leader(self, i):
+        return self.leader[i] == i
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+
+
+def check(folder: Path, source: str, name: str, version: str, keys: str) -> tuple[int, str]:
+    (folder / "mine.py").write_text(source)
+    lines = ['model = "mine.py"', "[[configuration]]", f'only = ["{name}"]', f'properties = ["{name}"]', keys]
+    if version >= "0.8.0":
+        lines.append(f'recorded_with = "{version}"')
+    (folder / "mine.toml").write_text("\n".join(lines))
+    return conclave("check", str(folder / "mine.toml"))
+
+
+@pytest.mark.parametrize(
+    ("version", "engine"),
+    [
+        ("0.8.0", "explorer"),
+        middle("0.7.0", "explorer"),
+        middle("0.9.0", "explorer"),
+        middle("0.8.0", "auto"),
+    ],
+)
+def test_a_rival_counts_only_from_version_0_9_on(version: str, engine: str, tmp_path: Path) -> None:
+    for is_fair, has_rival, held in product((True, False), repeat=3):
+        source = SOURCE.format(fair="weak" if is_fair else None, has_rival=has_rival)
+        keys = f'engine = "{engine}"\n' + ("" if held else 'expect = { recovery = "violated" }')
+        status, output = check(tmp_path, source, "recovery", version, keys)
+
+        holds_today = is_fair and not has_rival
+        holds_then = holds_today if version == "0.9.0" else is_fair
+        assert status == (held != holds_then), output
+        assert ("then record them: conclave check" in output) == (held == holds_then != holds_today), output
+
+
+@pytest.mark.parametrize("name", ["agreement", *map(middle, ["no stuck state", "recovery", "no dead end"])])
+def test_a_node_that_is_cut_off_had_to_agree_before_version_0_8(name: str, tmp_path: Path) -> None:
+    for gives_up, version in product((True, False), ("0.7.0", "0.8.0")):
+        keys = f'parameters = {{ n = 3, cut_links = 1 }}\nexpect = {{ "{name}" = "violated" }}\n'
+        keys += "" if gives_up else 'never = ["give_up"]'
+        status, output = check(tmp_path, SPLIT.format(gives_up=gives_up), name, version, keys)
+        assert status == (0 if gives_up and version == "0.7.0" else 1), output
