@@ -24,6 +24,7 @@ from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.subject import Traits
@@ -109,7 +110,7 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     bound = f"write within(self.{network}.count({ends}) < 2) before {send}"
     # A guard that lets the sender wait would remove runs, and on a ring makes each node wait for the next.
     repeated = [other for other in model.rules if any(step.rule == other.name for step in pump.loop)]
-    if any(other.expiry is Expiry.EARLY for other in repeated):
+    if isinstance(budget_of(model), AnyTiming) or any(other.expiry is Expiry.EARLY for other in repeated):
         return f"Give early_timeouts= a number, or {bound}"
     if (clock := clock_of(model)) is not None and any(other.timing is Timing.TICK for other in repeated):
         if any(map(clock.stalled_by, repeated)):
