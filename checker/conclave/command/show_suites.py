@@ -205,8 +205,11 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
         parts.append(f"skipped: {', '.join(texts)}")
     if statuses[Status.EXCUSED]:
         parts.append(f"excused: {plural(statuses[Status.EXCUSED], 'difference')}")
-    if uncovered := sum(len({entry.about for entry in r.ledger.having(Status.UNRECORDED)}) for r in results):
-        parts.append(f"not covered by the suite: {plural(uncovered, 'verdict')}")
+    unrecorded = [entry for entry in entries if entry.status is Status.UNRECORDED]
+    if verdicts := sum(entry.topic is not Topic.LIMITS for entry in unrecorded):
+        parts.append(f"not covered by the suite: {plural(verdicts, 'verdict')}")
+    if assumptions := {entry.actual for entry in unrecorded if entry.topic is Topic.LIMITS}:
+        parts.append(f"not recorded: {plural(len(assumptions), 'assumption')}")
     return "".join(f"; {part}" for part in parts)
 
 

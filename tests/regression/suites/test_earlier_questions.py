@@ -1,10 +1,15 @@
 """An older suite passes if and only if the question of its version has the recorded answer."""
 
+from dataclasses import replace
 from itertools import product
 from pathlib import Path
 
 import pytest
 
+from conclave.base.deadline import Cause
+from conclave.regression.suites.check_suites import SuiteOptions, check_one, judge
+from conclave.regression.suites.suite import read_suite
+from conclave.semantics.results.verdict import Outcome, Stop
 from tests.random_cases import middle
 from tests.regression.suites.test_false_passes import conclave
 
@@ -74,3 +79,15 @@ def test_a_node_that_is_cut_off_had_to_agree_before_version_0_8(name: str, tmp_p
         keys += "" if gives_up else 'never = ["give_up"]'
         status, output = check(tmp_path, SPLIT.format(gives_up=gives_up), name, version, keys)
         assert status == (0 if gives_up and version == "0.7.0" else 1), output
+
+
+def test_a_later_doubt_is_excused_only_if_it_takes_back_the_recorded_answer(tmp_path: Path) -> None:
+    check(tmp_path, SOURCE.format(fair="weak", has_rival=False), "recovery", "0.8.0", "")
+    options = SuiteOptions(1 << 28)
+    (config,) = read_suite(tmp_path / "mine.toml").configurations
+    run = check_one(config, options).run
+    answers = (Outcome.HOLDS, Outcome.VIOLATED)
+    for recorded, found, since in product(answers, answers, ("", "0.8.0", "0.9.0")):
+        doubted = replace(run.verdict("recovery"), outcome=found).as_unknown(Stop(Cause.HORIZON, "in doubt", since))
+        checked = judge(replace(config, expect={"recovery": recorded}), replace(run, verdicts=(doubted,)), options)
+        assert checked.as_expected == (recorded is found and since == "0.9.0")

@@ -72,7 +72,7 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         )
     if found is not None and not is_unfinished(found):
         return result
-    result = replace(result, is_cut_short=result.is_cut_short or found is None or found.cause is Cause.TIME)
+    result = replace(result, is_cut_short=result.is_cut_short or found is None or found.lacked_resources)
     return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
 
 

@@ -10,11 +10,13 @@ the recorded verdict was wrong. Nor is a proof of uniqueness without any leader,
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
+from conclave.language.data.types import OptionalType, RecordType
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.compare import verdict_entries
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
+from conclave.regression.suites.weaker_proofs import assumption_entries
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import EXPLORER
@@ -104,11 +106,34 @@ def _false_alarm(difference: _Difference) -> str | None:
 
 
 def _later_doubt(difference: _Difference) -> str | None:
+    """The answer that a later test takes back has to be the recorded one."""
+    config = difference.configuration
     verdict = difference.verdict
     if verdict is None or verdict.outcome is not Outcome.UNKNOWN or difference.entry.topic is not Topic.OUTCOME:
         return None
-    if verdict.unknown_since and difference.configuration.may_predate(verdict.unknown_since):
-        return f"versions before {verdict.unknown_since} did not make the test that leaves this open"
+    if not verdict.unknown_since or not config.may_predate(verdict.unknown_since):
+        return None
+
+    answer = replace(verdict, outcome=Outcome.VIOLATED if verdict.was_violated else Outcome.HOLDS, trace=None)
+    is_weaker = any(entry.status is Status.DIFFERS for entry in assumption_entries(config, difference.run, answer))
+    if answer.outcome is not difference.expected or is_weaker:
+        return None
+    return f"versions before {verdict.unknown_since} did not make the test that leaves this open"
+
+
+def _lack_of_ballots(difference: _Difference) -> str | None:
+    """A run beyond the horizon is no counterexample if it is stuck only because the numbers in a parameter end."""
+    config = difference.configuration
+    verdict = difference.verdict
+    if verdict is None or not verdict.is_proof or not verdict.horizon or difference.expected is not Outcome.VIOLATED:
+        return None
+    types = (parameter.type for rule in difference.run.model.rules for parameter in rule.parameters)
+    if (
+        config.may_predate("0.9.0")
+        and not config.bounded
+        and any(isinstance(t, RecordType | OptionalType) for t in types)
+    ):
+        return "versions before 0.9.0 raised a false alarm if the numbers in a rule's parameter end at the horizon"
     return None
 
 
@@ -152,6 +177,7 @@ def _liveness_at_horizon(difference: _Difference) -> str | None:
 
 _CORRECTIONS: tuple[Callable[[_Difference], str | None], ...] = (
     _later_doubt,
+    _lack_of_ballots,
     _liveness_at_horizon,
     _missed_vacuity,
     _other_sizes,

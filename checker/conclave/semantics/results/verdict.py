@@ -139,6 +139,8 @@ class Verdict:
     """What a proof takes for granted; see ``Run.with_assumptions``."""
     unknown_since: str = ""
     """See ``Stop.since``."""
+    was_violated: bool = False
+    """Whether an unknown takes back a violation, and not a proof."""
     failover: Failover | None = None
     """If the explorer finds that a model with durations recovers, how long that takes at worst."""
 
@@ -213,6 +215,7 @@ class Verdict:
             cause=stop.cause,
             reason=stop.reason,
             unknown_since=stop.since,
+            was_violated=self.outcome is Outcome.VIOLATED,
             preamble="",
             vacuous=None,
             is_met_initially=False,
