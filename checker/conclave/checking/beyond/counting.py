@@ -16,6 +16,7 @@ from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.number_flow import Flow, countable_flows
 from conclave.checking.engine import engines
 from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.checking.verdicts.unknown import ran_out_of_memory
 from conclave.language.data.domains import Integer
 from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, UNBOUNDED, range_size_name
 from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized
@@ -54,6 +55,7 @@ class Counted:
     is_exact: bool = False
     unknown_since: dict[str, str] = field(default_factory=dict)
     is_cut_short: bool = False
+    lacked_memory: bool = False
 
     @property
     def proved(self) -> list[str]:
@@ -159,6 +161,7 @@ def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
         holding=holding,
         is_interrupted=run.interrupted,
         is_cut_short=run.lacked_resources,
+        lacked_memory=ran_out_of_memory(run),
     )
 
 

@@ -10,7 +10,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.errands import census_of
 from conclave.checking.beyond.scout import Scouts
 from conclave.checking.beyond.sending import report_on_copy, send_on_walks
-from conclave.checking.verdicts.unknown import remedy_for
+from conclave.checking.verdicts.unknown import remedy_for, with_memory_note
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import LimitKind
@@ -48,6 +48,8 @@ def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
     result = replace(
         result, is_cut_short=result.is_cut_short or counted.is_cut_short or request.deadline.remaining == 0
     )
+    if counted.lacked_memory:
+        result = with_memory_note(result, request, "the search beyond the horizon")
     remaining = 0.0 if result.interrupted else request.deadline.remaining
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
     try:

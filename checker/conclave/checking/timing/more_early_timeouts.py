@@ -11,7 +11,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.numerals import plural
 from conclave.checking.questions import FIRST_BUDGET, Question, further_questions
-from conclave.checking.verdicts.unknown import remedy_for
+from conclave.checking.verdicts.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -64,6 +64,8 @@ def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tu
         result = _with_unknown_witness(result, name, search.covered[name])
     if search.open and search.obstacle:
         result = replace(result, notes=(*result.notes, search.obstacle))
+    if search.lacked_memory:
+        result = with_memory_note(result, request, "the search with more early timeouts")
     return result, search.covered
 
 
@@ -116,6 +118,7 @@ class _Search:
         self.decided: dict[str, Verdict] = {}
         self.covered = dict.fromkeys(names, FIRST_BUDGET)
         self.is_cut_short = False
+        self.lacked_memory = False
         self.largest: Run | None = None
         """The complete search with the most early timeouts."""
 
@@ -164,6 +167,7 @@ class _Search:
         with time_limit(deadline):
             found = self._check(request, question.engine)
         self.is_cut_short |= found.lacked_resources
+        self.lacked_memory |= ran_out_of_memory(found)
         if self.largest is None and found.figures is not None and found.figures.complete:
             self.largest = found
         for verdict in found.verdicts:

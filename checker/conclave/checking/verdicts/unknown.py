@@ -23,6 +23,16 @@ def remedy_for(cause: Cause) -> str:
     return "give more with --seconds"
 
 
+def with_memory_note(result: Run, request: Request, what: str) -> Run:
+    """Say that the verdicts cover less than they might, since ``what`` did not fit."""
+    note = f"the memory limit of {max(request.memory >> 20, 1)} MB is too low for {what}; {memory_remedy()}"
+    return replace(result, notes=(*result.notes, note))
+
+
+def ran_out_of_memory(result: Run) -> bool:
+    return any(verdict.cause is Cause.MEMORY for verdict in result.verdicts)
+
+
 def stop_with_remedy(cause: Cause, problem: object, alternative: str = "") -> Stop:
     reason = f"{problem}; {remedy_for(cause)}"
     if alternative:

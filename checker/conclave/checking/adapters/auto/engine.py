@@ -16,6 +16,7 @@ from conclave.checking.adapters.symbolic.engine import TRY_PROOFS, BoundedSearch
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
+from conclave.checking.verdicts.unknown import with_memory_note
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.requests.request import Request
@@ -40,9 +41,18 @@ class AutoEngine(Engine):
             return check_with_open_sizes(request, EXPLORER)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
-        if request.threads == 1 or request.memory < _MIN_BYTES:
+        if request.threads == 1:
             return check_with_open_sizes(request, EXPLORER)
+        if request.memory < _MIN_BYTES:
+            return _search_alone(request)
         return Portfolio(request).check(_search_and_look)
+
+
+def _search_alone(request: Request) -> Run:
+    result = check_with_open_sizes(request, EXPLORER)
+    if not result.lacked_resources:
+        return result
+    return with_memory_note(result, request, f"the other engines, which join from {_MIN_BYTES >> 20} MB on")
 
 
 def _search_and_look(request: Request) -> Run:
