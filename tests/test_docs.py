@@ -7,6 +7,7 @@ The blocks of a page are taken in order, in an empty directory:
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: and more);
+* in the tutorial, the commands within sentences are run, too, and may find something;
 * ``<!-- not run: why -->`` before a block skips it, and ``<!-- run with --full -->`` leaves it to that option.
 
 ``python -m tests.test_docs`` draws the picture of the README anew.
@@ -23,6 +24,7 @@ import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -45,6 +47,7 @@ _BLOCK = re.compile(
     r"^(?:<!-- (?P<mark>not run: .+?|the test command|run with --full) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```$",
     re.S | re.M,
 )
+_SENTENCE = re.compile(r"add `--[^`]+`(?: to `conclave run`)?|`conclave [^`]+`|Run the command that it prints")
 _FILE = re.compile(r"# (\S+\.(?:py|toml))\n")
 
 
@@ -64,6 +67,14 @@ def blocks(page: str) -> Iterator[Block]:
             yield Block(found["language"], found["text"], page.count("\n", 0, found.start("text")) + 1)
 
 
+def instructions(page: Path) -> list[Block]:
+    """The blocks of a page, and for the tutorial the parts of sentences that give a command, in their order."""
+    text = page.read_text()
+    found = _SENTENCE.finditer(text) if page.stem == "tutorial" else ()
+    sentences = [Block("sentence", one[0], text.count("\n", 0, one.start()) + 1) for one in found]
+    return sorted([*blocks(text), *sentences], key=lambda block: block.line)
+
+
 def picture() -> str:
     """The counterexample that the README shows."""
     run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness")
@@ -79,6 +90,8 @@ class Reader:
         self._capsys = capsys
         self._names: dict[str, object] = {}
         self._source = Path()
+        self._last_run = ""
+        self._last_output = ""
 
     def follow(self, block: Block) -> None:
         """Do what a block says."""
@@ -93,12 +106,26 @@ class Reader:
             Path(f"line_{block.line}.py").write_text(block.text)
             for value in runpy.run_path(f"line_{block.line}.py").values():
                 self._try_model(value)
+        elif block.language == "sentence":
+            self._obey(block.text)
         elif block.language == "pycon":
             self._talk(block)
         elif block.language in ("bash", "console"):
             self._type(block)
         else:
             assert block.language == "text", f"nothing tries blocks of {block.language or 'no language'}"
+
+    def _obey(self, sentence: str) -> None:
+        if sentence.startswith("add"):
+            line = f"{self._last_run} {sentence.split('`')[1]}"
+        elif sentence.startswith("Run"):
+            line = re.findall("conclave run .*", self._last_output)[-1]
+        else:
+            line = sentence.strip("`").replace("NAME", "mine").replace("WORD", "horizon")
+        if line.startswith("conclave faults") and not random_cases.is_full:
+            line += " --seconds 3"  # it may take its whole minute
+        with patch("conclave.command.reports.live.server.LiveServer.serve_forever", side_effect=KeyboardInterrupt):
+            self._command(line, EXIT_OK, EXIT_FAILED)
 
     def _edit(self, block: Block) -> None:
         lines = block.text.splitlines(keepends=True)
@@ -146,6 +173,9 @@ class Reader:
             done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True)
             status, output = done.returncode, done.stdout + done.stderr
         assert status in expected, f"{line}: exit status {status}\n{output}"
+        if line.startswith("conclave run"):
+            self._last_run = line
+        self._last_output = output
         return output
 
 
@@ -163,7 +193,7 @@ def test_everything_works_as_it_is_written(
     modules = set(sys.modules)
     reader = Reader(capsys)
     try:
-        for block in blocks(page.read_text()):
+        for block in instructions(page):
             try:
                 reader.follow(block)
             except BaseException as problem:
