@@ -388,5 +388,9 @@ WITHOUT_VERDICTS = {
 }
 """The commands and functions that say nothing about the properties of a model."""
 
-REFUSALS_OF_CODE = {"mutate": "an Actor has none", "mutate all": "an Actor has none"}
+REFUSALS_OF_CODE = {
+    "mutate": "an Actor has none",
+    "mutate all": "an Actor has none",
+    "verify-certificate": "--engine pdr does not work",
+}
 """By command, the words with which it refuses all actors and programs."""
