@@ -372,7 +372,7 @@ def test_a_model_without_timeouts_has_no_budget():
 
 
 def test_mistakes_name_their_remedy():
-    with pytest.raises(ModelMistake, match="it has no duration"):
+    with pytest.raises(ModelMistake, match="takes its parameters by name"):
         timeout(150)
     with pytest.raises(ModelMistake, match="write random=True"):
         timeout(i=Node, random=Range(3))

@@ -273,7 +273,7 @@ def _classify(
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
         if base.configuration.engine != EXPLORER:  # a proof that is lost fails the suite, too
             decided |= {verdict.property for verdict in result.verdicts if verdict.cause is Cause.INCONCLUSIVE}
-        failure = next((mismatch for mismatch in differences if mismatch.subject in decided), None)
+        failure = next((d for d in differences if d.subject in decided and d.topic is not Topic.LIMITS), None)
         if failure:
             if not base.is_new:
                 end = MutantStatus.CAUGHT

@@ -91,7 +91,9 @@ def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
 
 
 def _beyond(own: Sequence[Assumption], other: Sequence[Assumption]) -> str:
-    return "; ".join(dict.fromkeys(map(str, gained(own, [one.stored for one in other]))))
+    # The assumptions about links share one text, which would not tell which number has changed.
+    further = gained(own, [one.stored for one in other])
+    return "; ".join(dict.fromkeys(str(one) if one.condition or one.covered is None else one.stored for one in further))
 
 
 def changed_durations(old: Model, new: Model) -> Iterator[Figure]:
