@@ -343,9 +343,9 @@ def test_sizes_that_an_earlier_version_recorded_pass_with_a_note(tmp_path, capsy
         return main(["check", str(suite), *options])
 
     assert status("") == 0 and "an earlier version recorded other sizes" in capsys.readouterr().out
-    assert status("machine = 5") != 0
+    assert status("machine = 6") != 0
     assert status('expect = { no_model_error = "violated" }') != 0
-    assert status("", "--record") == 0 and "machine = 5" in suite.read_text() and "99" not in suite.read_text()
+    assert status("", "--record") == 0 and "machine = 6" in suite.read_text() and "99" not in suite.read_text()
 
 
 # Generated programs, run for real
