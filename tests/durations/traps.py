@@ -42,6 +42,11 @@ class Alarm(Crashes):
     def silent_in_the_end(self):
         return eventually_always(self.silent)
 
+    @temporal
+    def silent_once(self):
+        """This is true in the initial state, so its proof says nothing about time."""
+        return eventually(self.silent)
+
 
 class PingPong(Alarm):
     net = Network(Node, carries=None)

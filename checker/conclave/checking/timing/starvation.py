@@ -14,7 +14,7 @@ from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_st
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -114,8 +114,9 @@ def _is_about_all_runs(verdict: Verdict) -> bool:
 
 
 def _is_ruled_out(request: Request, result: Run) -> bool:
-    """Each engine shows ``none_starves`` along with a temporal property, but a bound or a repair may end the loop."""
+    """Some engines show ``none_starves`` along with a temporal property, but a bound or a repair may end the loop."""
     temporal = {prop.name for prop, _ in request.selection.temporal}
     proofs = [verdict for verdict in result.verdicts if verdict.property in temporal and _is_about_all_runs(verdict)]
+    proofs = [proof for proof in proofs if proof.engine in (EXPLORER, POR, BDD) and not proof.is_met_initially]
     is_cut = any(limit.kind is LimitKind.WITHIN for verdict in proofs for limit in verdict.limits)
     return bool(proofs) and (request.is_bounded or not is_cut) and not fairness_for_starvation(request.model)
