@@ -56,6 +56,7 @@ def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period
     assert "prompt" not in why and "no order" not in why
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("duration", "latency", "problem"),
     [("40", 0, "To let chance"), ("(40, 60)", 0, "To let chance"), ("(40, 50), random=True", 10, "no wider than")],

@@ -195,6 +195,7 @@ class Pair(Election):
 BOUNDS = ["within(self.net.count(0, 1) < 2)", "within(self.has_room())", "k = self.net.count(0, 1); within(k < 1)"]
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("bound", BOUNDS)
 def test_a_bound_that_stops_time_and_its_urgent_step_are_named_in_the_line(bound):
     line = explore(BOUNDED_LINK.format(bound=bound, patience=200)).verdict("uniqueness").limit_qualifier
