@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
@@ -28,6 +28,7 @@ from conclave.command.write_reports import add_outputs, announce_report, check_t
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
+from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.semantics.requests.request import Option, Request
@@ -37,6 +38,9 @@ from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
+if TYPE_CHECKING:
+    from conclave.regression.suites.grid import Grid
+
 NAME = "run"
 
 
@@ -44,7 +48,8 @@ def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         NAME,
         help="check one configuration of a model",
-        description="Check one configuration of a model, an actor or a program.",
+        description="Check one configuration of a model, an actor or a program. With ranges, such as n=2..5 or "
+        "period=100..400:50, check each combination.",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1",
     )
 
@@ -129,9 +134,17 @@ def run(args: argparse.Namespace) -> int:
     try:
         with time_limit(deadline):
             model = find_model(args.model)
-            bound = instantiate(model, parse_parameters(model, args.parameters))
+            grid = _grid(args, model)
+            if grid is None:
+                bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
+
+    options = {option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)}
+    if grid is not None:
+        from conclave.command.run_grid import run_grid
+
+        return run_grid(args, model, grid, options)
     choice = parse_choice(args, bound)
     debugger = Replayer.of(bound).debugger() if args.debug else None
 
@@ -147,9 +160,7 @@ def run(args: argparse.Namespace) -> int:
             memory=memory,
             deadline=deadline,
             threads=args.threads,
-            options={
-                option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)
-            },
+            options=options,
             is_bounded=args.bounded,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
@@ -182,6 +193,16 @@ def run(args: argparse.Namespace) -> int:
     if result.holds and not result.interrupted:
         return EXIT_OK
     return EXIT_FAILED
+
+
+def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
+    """Return the grid, if a parameter is given as a range."""
+    if not any(".." in assignment for assignment in args.parameters):
+        return None
+    from conclave.regression.suites.grid import Grid, parse_ranges
+
+    ranges = parse_ranges(model, args.parameters)
+    return Grid(args.model, args.parameters, ranges) if ranges else None
 
 
 def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:

@@ -72,10 +72,13 @@ def fault_report(table: FaultTable) -> str:
             for k, (row, id_) in enumerate(zip(table.rows, _row_ids(table), strict=True))
         ),
     )
+    return evidence_page(f"Faults of {table.title}", body, _STYLE)
+
+
+def evidence_page(title: str, body: Markup, style: str) -> str:
+    """Return a page whose body has ``lazy_sections``."""
     script = resource("player.js", "timeline/timeline.js", "report.js")
-    return html_page(
-        f"Faults of {table.title}: Conclave", body, script, style=resource("timeline/timeline.css") + _STYLE
-    )
+    return html_page(f"{title}: Conclave", body, script, style=resource("timeline/timeline.css") + style)
 
 
 def _row_ids(table: FaultTable) -> list[str]:
@@ -108,11 +111,16 @@ def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
 
 
 def _sections(row: FaultRow, row_id: str, is_first: bool) -> Markup:
-    """Return the sections of a row. Their bodies are compressed together, and the page unpacks them on first view."""
+    return lazy_sections(dict(zip(_section_ids(row, row_id), _contents(row), strict=True)), is_first)
+
+
+def lazy_sections(contents: dict[str, tuple[Markup, Markup]], is_first: bool) -> Markup:
+    """Return a section for each id, heading and body. The bodies are compressed together, until first viewed."""
+    row_id = next(iter(contents))
     bundle = f"bundle-{row_id}"
     sections = []
     bodies = []
-    for id_, (heading, body) in zip(_section_ids(row, row_id), _contents(row), strict=True):
+    for id_, (heading, body) in contents.items():
         loading = {"data_first": is_first and id_ == row_id, "data_bundle": bundle}
         sections.append(element("section", heading, class_="evidence", id=id_, **loading))
         bodies.append(element("div", Markup(body.replace(_ID, id_)), data_of=id_))

@@ -96,6 +96,14 @@ def _beyond(own: Sequence[Assumption], other: Sequence[Assumption]) -> str:
     return "; ".join(dict.fromkeys(str(one) if one.condition or one.covered is None else one.stored for one in further))
 
 
+def changed_failover(old: Run, new: Run) -> Iterator[Figure]:
+    before = old.failover
+    after = new.failover
+    if before is not None and after is not None and before != after:
+        is_slower = before.is_exact and before.time is not None and (after.time is None or after.time > before.time)
+        yield Figure("longest time without a leader", str(before), f"{after} (slower)" if is_slower else str(after))
+
+
 def changed_durations(old: Model, new: Model) -> Iterator[Figure]:
     """States count ticks, so they stay the same if all durations are doubled."""
     before = _durations(old)

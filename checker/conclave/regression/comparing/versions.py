@@ -43,6 +43,7 @@ from conclave.regression.comparing.probabilities import (
 from conclave.regression.comparing.timing import (
     changed_assumptions,
     changed_durations,
+    changed_failover,
     further_difference,
     left_out_above,
 )
@@ -175,7 +176,7 @@ class _Comparison:
         if difference.is_none:
             difference, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
             evidence = "; ".join(filter(None, [evidence, left_out]))
-        figures = tuple(changed_assumptions(before, after))
+        figures = (*changed_assumptions(before, after), *changed_failover(before, after))
         change = self._change(before, after, difference, evidence=_limited(evidence, limits), figures=figures)
         if change.is_none and (undecided := change.undecided()):
             reason = f"the runs are the same, but their fairness may differ: {', '.join(undecided)} is not decided"

@@ -284,6 +284,7 @@ class RowCheck:
             vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
             limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
             reason=reasons[0] if reasons else "",
+            outage=result.failover and replace(result.failover, trace=None),
             left_out=result.left_out,
             why_idle="" if has_effect else next((idle[name] for name in self._fault.values), ""),
             warnings=result.warnings,

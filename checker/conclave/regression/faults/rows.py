@@ -20,7 +20,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.assumptions import timing_limits
 from conclave.semantics.results.election_properties import election_property_names
 from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.outage import Outage
+from conclave.semantics.results.outage import Failover, Outage
 from conclave.semantics.results.verdict import Outcome, Verdict
 
 _BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
@@ -119,7 +119,7 @@ class FaultRow:
     vacuous: why a property holds only vacuously, by its name. ``limits`` has what its verdict leaves out.
     never_enabled: the rules of the fault, if none of them is enabled in any state.
     swept: for a program, the places and durations at which live runs have put the fault, if they got to the end.
-    outage: for a program, the longest time without a leader in these runs.
+    outage: the longest time without a leader: for a program in these runs, for a model with durations in all.
     left_out: the reason for each property that is not checked in this row.
     why_idle: why the fault happens, but can change nothing.
     is_endless: whether the reason names a number that keeps growing, so that more time would not help.
@@ -141,7 +141,7 @@ class FaultRow:
     limits: Mapping[str, tuple[Limit, ...]] = field(default_factory=dict)
     never_enabled: tuple[str, ...] = ()
     swept: str | None = None
-    outage: Outage | None = None
+    outage: Outage | Failover | None = None
     left_out: Mapping[str, str] = field(default_factory=dict)
     why_idle: str = ""
     is_endless: bool = False

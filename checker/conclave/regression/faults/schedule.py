@@ -22,6 +22,7 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.questions import default_timing
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
+from conclave.language.timeouts.clock import clock_of
 from conclave.regression.faults import faults
 from conclave.regression.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.regression.faults.job import RECORD, Question, Report, RowCheck, import_engines
@@ -93,7 +94,8 @@ class FaultSchedule:
     @property
     def has_outages(self) -> bool:
         """Whether rows may tell the longest time without a leader."""
-        return self._traits.has_live_runs and self._advisor.leaderless_advice() is not None
+        has_time = self._traits.has_live_runs or clock_of(self._model) is not None
+        return has_time and self._advisor.leaderless_advice() is not None
 
     @property
     def candidates(self) -> list[FaultRow]:
@@ -305,7 +307,7 @@ class FaultSchedule:
         """Make a row final. ``stop`` says why its jobs end early."""
         if trial.is_shown:
             return
-        row = replace(trial.row, swept=trial.swept, outage=trial.outage)
+        row = replace(trial.row, swept=trial.swept, outage=trial.outage or trial.row.outage)
         self._scheduler.note(f"{trial.fault.name}: {row.outcome.value}")
         if row.outcome is Outcome.UNKNOWN:
             row = replace(row, reason=trial.why_unknown(stop), is_endless=bool(trial.endless_growth))

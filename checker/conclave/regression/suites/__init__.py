@@ -10,7 +10,7 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
    version finds into warnings.
 
 With ``--record``, ``record.py`` writes the results back. ``comparison_files.py`` compares the costs of two
-configurations.
+configurations. ``grid.py`` makes configurations of the ranges on a command line.
 
 If a change alters recorded verdicts, raise ``RULES_VERSION`` in ``suite.py``. Keep the earlier form of a property for
 ``earlier_questions.py``, give a new reason for *unknown* its ``Stop.since``, or else add a function to ``excuses.py``.

@@ -161,6 +161,10 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
         actual = "none" if verdict.trace is None else plural(len(verdict.trace), "step")
         yield compared(Topic.SIZE, f"counterexample to {name}", expected, actual, name)
 
+    if name == _RECOVERY and configuration.without_leader:
+        actual = str(verdict.failover or "nothing counted")
+        yield compared(Topic.COST, "longest time without a leader", configuration.without_leader, actual, name)
+
     if verdict.vacuous and name not in configuration.vacuous:
         actual = f'that it holds only vacuously: {verdict.vacuous}; if that is fine, write vacuous = ["{name}"]'
         yield compared(Topic.VACUITY, name, "holds", actual, name)

@@ -327,6 +327,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         sizes=sizes_entry(result),
         machine=Traits.of(result.model).machine_version,
         counterexamples=counterexample_lengths(result) if configuration.engine in (EXPLORER, BDD) else {},
+        without_leader=str(result.failover or ""),
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
     )
@@ -376,6 +377,8 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
     sizes: dict[KeyPath, Any] = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:
         sizes["machine",] = config.machine
+    if config.without_leader:
+        sizes["without_leader",] = config.without_leader
     if config.bounded is not None:
         sizes["bounded",] = config.bounded
     version = {("recorded_with",): config.recorded_with} if config.recorded_with else {}

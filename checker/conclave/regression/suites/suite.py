@@ -27,6 +27,7 @@ A suite is a TOML file::
     recorded_with = "0.9.0"               # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
+    without_leader = "300"                # with durations, the longest time without a leader
     bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
     chances = { rounds = "8/3" }          # see conclave chance; {} makes --record compute them
 """
@@ -70,7 +71,8 @@ _MACHINE_OF_0_7 = 4
 _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", *SIZES, *ENGINE_KEYS,
+    "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", "without_leader",
+    *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -113,6 +115,7 @@ class Configuration:
     """The properties with the expectation ``NO_VIOLATION_FOUND``."""
     defaults: dict[str, str] = field(default_factory=dict)
     """The recorded values of parameters that the configuration does not give, as on the command line."""
+    without_leader: str = ""
     recorded_with: str = ""
     """The version under whose rules the results were recorded. Versions before 0.8.0 wrote none."""
 
@@ -336,6 +339,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
         defaults={key: as_text(text, key, place) for key, text in get_table(entry, "defaults", place).items()},
+        without_leader=str(entry.get("without_leader", "")),
         recorded_with=_parse_version(entry, place_of),
         **how,
     )

@@ -1,0 +1,146 @@
+"""``conclave run`` with ranges: checks every cell of a grid as a configuration of a suite, and prints the grid."""
+
+import argparse
+import json
+import shlex
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
+from conclave.checking.loading.find_model import violated_by_mistake
+from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.command.as_json import run_as_dict
+from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.progress import ProgressCounter, load_kernels
+from conclave.command.reports.output import output_formats
+from conclave.command.terminal import colorize, wrap_text
+from conclave.command.write_reports import announce_report, write_file
+from conclave.language.model import Model
+from conclave.regression.faults.rows import caveat_of
+from conclave.regression.suites.check_suites import SuiteOptions
+from conclave.regression.suites.engine_keys import OPTIONS
+from conclave.regression.suites.grid import Cell, Grid
+from conclave.regression.suites.result_cache import check_changed
+from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome
+
+_ABOUT_ONE_RUN = ("all", "diagram", "debug", "save", "show", "hide")
+_MAX_NAMED = 3
+"""Of more cells than this with one remark, the others are counted."""
+
+
+def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: Mapping[str, Any]) -> int:
+    """``options`` are those of the engine."""
+    formats = [output.name for output in output_formats() if output.name != "report"]
+    unfit = [name for name in (*_ABOUT_ONE_RUN, *formats) if getattr(args, name, None)]
+    unfit += [name for name in options if name not in (*OPTIONS, "cluster")]
+    if unfit:
+        raise UsageError(
+            f"--{unfit[0].replace('_', '-')} is about one configuration: give a value in place of each range"
+        )
+
+    with suppress(KeyboardInterrupt):  # the finished cells are shown, and the cache keeps them
+        _check(args, model, grid, dict(options))
+    cells = list(grid.cells.values())
+    if all(cell.result is not None and cell.result.mistake for cell in cells):
+        raise UsageError(cells[0].obstacle)
+
+    try:
+        if args.report:
+            from conclave.command.reports.grid_page import grid_report
+
+            write_file(args.report, grid_report(grid, list(_remarks(args, grid))))
+    finally:
+        if args.json:
+            print(json.dumps([_as_dict(cell) for cell in cells], indent=2))
+        else:
+            print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid))]))
+    announce_report(args)
+    return EXIT_OK if all(cell.outcome is Outcome.HOLDS for cell in cells) else EXIT_FAILED
+
+
+def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: dict[str, Any]) -> None:
+    cluster = options.pop("cluster", "")
+    engine = args.engine or EXPLORER
+    if engine == EXPLORER:
+        options["exhaustive"] = False  # a grid records no sizes, so a violation may end the search
+    configurations = [
+        replace(one, engine=engine, options=options, seconds=args.seconds, bounded=args.bounded)
+        for one in grid.configurations(model)
+    ]
+
+    memory = 0 if cluster else default_memory()  # each machine of a cluster uses most of its own
+    if args.memory:
+        memory = parse_memory(args.memory)
+    shared = SuiteOptions(memory, tuple(args.property) or violated_by_mistake(model), cluster=cluster)
+
+    load_kernels(quiet=args.json)
+    with ProgressCounter(len(configurations)) as counter:
+        results = check_changed(configurations, shared, args.threads)
+        for done, (result, cell) in enumerate(zip(results, grid.cells.values(), strict=True), 1):
+            cell.result = result
+            counter.clear()
+            counter.show(done)
+
+
+def _table(grid: Grid) -> Iterator[str]:
+    margin = max(map(len, grid.rows))
+    width = max(map(len, [*grid.columns, *(cell.text for cell in grid.cells.values())]))
+    if any(grid.columns):
+        yield "  ".join(["", " " * margin, *(heading.ljust(width) for heading in grid.columns)]).rstrip()
+    for label, cells in grid.rows.items():
+        texts = (colorize(cell.text, cell.outcome) + " " * (width - len(cell.text)) for cell in cells)
+        yield "  ".join(["", label.ljust(margin), *texts]).rstrip()
+
+
+def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
+    cells = list(grid.cells.values())
+    holding = [cell for cell in cells if cell.outcome is Outcome.HOLDS]
+    yield f"{len(holding)} of {plural(len(cells), 'cell')} hold"
+    if any(cell.run is not None and cell.run.failover for cell in cells):
+        yield "a number is the longest time without a leader, from the start or the last leader, fault or tie"
+
+    yield from _grouped(holding, _limits)
+    yield from _grouped([cell for cell in cells if cell.failures], _failures)
+    yield from _grouped(
+        [cell for cell in cells if cell.outcome is Outcome.UNKNOWN], lambda cell: [f"? {cell.obstacle}"]
+    )
+    yield from _grouped(
+        cells, lambda cell: () if cell.run is None else (f"warning: {w.problem}" for w in cell.run.warnings)
+    )
+
+    if (border := grid.at_border()) is not None:
+        options = ["--property", border.failures[0].property, *["--bounded"] * args.bounded]
+        yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
+
+
+def _limits(cell: Cell) -> Iterator[str]:
+    assert cell.run is not None
+    if caveat := caveat_of(cell.run.verdicts):
+        yield f"✓ holds{caveat}"
+    yield from (f"✓ assumed: {line}" for line in cell.run.assumptions)
+
+
+def _failures(cell: Cell) -> Iterator[str]:
+    return (f"{verdict.outcome.sign} {verdict.property}: {verdict.outcome.value}" for verdict in cell.failures)
+
+
+def _grouped(cells: list[Cell], remarks_on: Callable[[Cell], Iterable[str]]) -> Iterator[str]:
+    """Yield each remark once. If it is not about all of the cells, name those that it is about."""
+    groups: dict[str, list[str]] = {}
+    for cell in cells:
+        for remark in dict.fromkeys(remarks_on(cell)):
+            groups.setdefault(remark, []).append(cell.label)
+
+    for remark, labels in groups.items():
+        others = [f"{len(labels) - _MAX_NAMED} more"] if len(labels) > _MAX_NAMED else []
+        yield remark if len(labels) == len(cells) else f"{remark} ({'; '.join([*labels[:_MAX_NAMED], *others])})"
+
+
+def _as_dict(cell: Cell) -> dict[str, Any]:
+    data = {"cell": cell.label, "outcome": cell.outcome.value, "reason": "" if cell.failures else cell.obstacle}
+    return data if cell.run is None else data | run_as_dict(simplify_traces(cell.run, may_search=False))
