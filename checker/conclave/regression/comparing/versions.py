@@ -129,7 +129,8 @@ class _Comparison:
         # The verdicts of a search also look beyond the horizon, which the proof does not.
         if rules and self._proof and not (rules.horizon and rules.size < SMALL_SYSTEM):
             change = self._proved()
-            return change if change.is_none else self._if_states_fit(FEW_STATES) or change
+            is_same = change.is_none and not any(changed_durations(self._old.model, self._new.model))
+            return change if is_same else self._if_states_fit(FEW_STATES) or change
         return self._if_states_fit(FEW_STATES) or self._without_states()
 
     # By states.
@@ -160,7 +161,8 @@ class _Comparison:
     def _by_states(self, before: Run, after: Run) -> VersionChange:
         limits = [limit for verdict in (*before.verdicts, *after.verdicts) for limit in verdict.limits]
         if self._proof and _is_complete(before) and _is_complete(after):
-            return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
+            change = self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
+            return replace(change, figures=tuple(changed_failover(before, after)))
 
         # The comparison needs the sizes that the checks have found.
         old = replace(self._old, model=before.model)
