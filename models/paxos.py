@@ -80,6 +80,7 @@ class Kind(Enum):
 class Paxos(Election):
     """A proposer adopts the value that may have been chosen in an earlier ballot."""
 
+    __rivals__ = {"wrong_suspicions": 1}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
         "synchronous: a proposer retries only when no message of its ballot is in transit": "is_silent",
         "a full link drops a new message": "tell",

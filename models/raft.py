@@ -94,6 +94,7 @@ class Kind(Enum):
 class Raft(Election):
     """A node with the votes of a majority leads for one term."""
 
+    __rivals__ = {"early_timeouts": 2}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
         "synchronous: a timeout waits until no message is in transit, and no leader is heard": "timeout",
         "nodes know at once whom they hear, and who needs a heartbeat": "heartbeat reaches_quorum is_in_lease",

@@ -69,6 +69,7 @@ class State(Enum):
 class Zookeeper(Election):
     """Servers adopt the best vote that they hear of, and follow the server that a majority votes for."""
 
+    __rivals__ = {"final_wait": False}  # safety needs no timing, so the default check tries this too
     __assumes__ = {
         "synchronous: a timeout waits until no notification is in transit": "is_quiet is_calm reconsider",
         "a leader and its followers see and synchronize each other in one step": "has_lost serve",

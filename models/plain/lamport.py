@@ -31,7 +31,6 @@ class PlainLamport(Election):
     """Every node supports the highest claim that it knows of. This is ``lamport`` without its options."""
 
     __assumes__ = {"synchronous: a candidate waits until no reply can arrive": "is_silent"}
-
     Time = Counter(spread=9)
     Message = Record(kind=Kind, time=Time)
 

@@ -14,6 +14,7 @@ from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
+from conclave.language.timeouts.rivals import rival_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
@@ -51,6 +52,11 @@ def further_questions(model: Model, is_bounded: bool = False) -> list[Question]:
         return []
     searches = [Question(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
     return [*searches, Question(model, UNLIMITED, SIMULATE)]
+
+
+def asks_about_rivals(request: Request) -> bool:
+    """Return whether the default engine also checks the invariants with competing candidates."""
+    return request.tries_rivals and not request.is_bounded and bool(rival_timing(request.model))
 
 
 def is_settled_by_graph(request: Request, result: Run) -> bool:

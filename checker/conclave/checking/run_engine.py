@@ -7,6 +7,7 @@ and warnings. ``dispatch`` only asks the engine, for callers that need a quick s
 """
 
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
@@ -19,6 +20,7 @@ from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
+from conclave.checking.questions import asks_about_rivals
 from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
@@ -51,6 +53,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
     if is_timed(request.model):
         result = _account_for_timing(request, result)
+    if name == AUTO and asks_about_rivals(request):
+        from conclave.checking.timing.rivals import check_with_rivals
+
+        result = call_on_large_stack(partial(check_with_rivals, request, result, dispatch))
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))

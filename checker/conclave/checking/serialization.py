@@ -18,6 +18,7 @@ from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget, with_early_timeouts
+from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.traces.replay import replay, rule_signature
 from conclave.semantics.traces.trace import Trace
 
@@ -34,8 +35,9 @@ def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Any:
     return _Reader(io.BytesIO(data), make_model).load()
 
 
-_ModelKey = tuple[int | None, str | None, tuple[tuple[str, int], ...], tuple[str, ...]]
-"""A model's n, its early timeouts, its enlarged sizes, and the variables in which it ignores dead nodes' counters."""
+_Numbers = tuple[tuple[str, int], ...]
+_ModelKey = tuple[int | None, str | None, _Numbers, _Numbers, tuple[str, ...]]
+"""A model's n, early timeouts, other timing, enlarged sizes, and the variables that ignore dead nodes' counters."""
 
 
 class _Writer(pickle.Pickler):
@@ -44,7 +46,13 @@ class _Writer(pickle.Pickler):
             return None
         dead = tuple(part.name for part in obj.counting if part.ignores_dead)
         n = obj.parameters.get("n")
-        return n if type(n) is int else None, shown_budget(obj), tuple(size_overrides(obj).items()), dead
+        return (
+            n if type(n) is int else None,
+            shown_budget(obj),
+            present_timing(obj),
+            tuple(size_overrides(obj).items()),
+            dead,
+        )
 
     def reducer_override(self, obj: Any) -> Any:
         if isinstance(obj, Position):
@@ -68,11 +76,13 @@ class _Reader(pickle.Unpickler):
 
 
 def _variant(model: Model, key: _ModelKey) -> Model:
-    n, budget, sizes, dead = key
+    n, budget, timing, sizes, dead = key
     if n is not None and n != model.parameters["n"]:  # a counterexample to a claim about every n
         model = type(model)(**{**model.parameters, "n": n})
     if budget is not None and budget != shown_budget(model):
         model = with_early_timeouts(model, model.declared_parameters[EARLY_TIMEOUTS].parse(budget))
+    if timing != present_timing(model):
+        model = type(model)(**{**model.parameters, **dict(timing)})
     if dict(sizes) != size_overrides(model):
         model = resized(model, dict(sizes))
     return ignoring_dead_counters(model, dead)

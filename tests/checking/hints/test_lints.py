@@ -150,7 +150,7 @@ def test_the_suggested_parameter_ranges_over_all_nodes(others: list[str], actor:
     suggested = note.partition("as in ")[2].partition(", or write by=None")[0]
 
     assert suggested.startswith(f"@rule({actor}=Crashes.Node")
-    assert not check_with(suggested, [actor, *others]).notes
+    assert all(note.startswith("assumed: light ") for note in check_with(suggested, [actor, *others]).notes)
 
 
 class TooLate(Lowest):

@@ -25,10 +25,10 @@ _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _FEW_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
-_RUNS = 2_000
-_SEARCH_SHARE = 0.6
+SAMPLED_RUNS = 2_000
+SEARCH_SHARE = 0.6
 """The share of the remaining time after which the searches give way to the sample."""
-_GRACE_SECONDS = 2.0
+GRACE_SECONDS = 2.0
 """Time for the sample if an engine has used up the time limit on other properties."""
 _SAMPLED = "runs with more early timeouts were sampled"
 _TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
@@ -130,7 +130,7 @@ class _Search:
         widest, *fallbacks, sample = questions
         remaining = self._request.deadline.remaining
         if _may_fit(first, 2):
-            deadline = Deadline(None if remaining is None else _SEARCH_SHARE * remaining)
+            deadline = Deadline(None if remaining is None else SEARCH_SHARE * remaining)
             try:
                 self._ask(widest, deadline)
                 self._cover_a_bound(first, fallbacks, deadline)
@@ -140,7 +140,7 @@ class _Search:
         temporal = {prop.name for prop, _ in self._request.selection.temporal}
         self.open = [name for name in self.open if name not in temporal]
         remaining = self._request.deadline.remaining
-        self._ask(sample, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
+        self._ask(sample, Deadline(None if remaining is None else remaining + GRACE_SECONDS))
 
     def _cover_a_bound(self, first: Run, questions: Sequence[Question], deadline: Deadline) -> None:
         """Cover the largest budget whose search ends."""
@@ -158,7 +158,7 @@ class _Search:
             model=question.model,
             properties=tuple(names),
             deadline=deadline,
-            options={RUNS.name: _RUNS} if question.is_sample else {},
+            options={RUNS.name: SAMPLED_RUNS} if question.is_sample else {},
             max_states=_MAX_STATES,
             on_verdict=None,
             on_partial_result=None,

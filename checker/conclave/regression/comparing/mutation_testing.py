@@ -360,6 +360,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         threads=1,
         deadline=deadline,
         is_bounded=bool(configuration.bounded),
+        tries_rivals=False,
         has_company=True,
     )
 

@@ -1,6 +1,6 @@
 """What two versions may differ in although the graphs of their first question agree: timing, and assumptions."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 
@@ -80,7 +80,7 @@ def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
         if verdict.is_proof and verdict.property in proofs:
             before = assumptions_of(proofs[verdict.property], old.model, with_limits=False)
             after = assumptions_of(verdict, new.model, with_limits=False)
-            after = [replace(one, subject=renamed.get(one.subject, one.subject)) for one in after]
+            after = [_with_old_name(one, renamed) for one in after]
             groups.setdefault((_beyond(before, after), _beyond(after, before)), []).append(verdict.property)
 
     for (dropped, added), names in groups.items():
@@ -88,6 +88,12 @@ def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
             yield Figure(join_with_and(names), "holds", f"holds by a weaker proof, which is limited to: {added}")
         if dropped:
             yield Figure(join_with_and(names), f"holds, limited to: {dropped}", "holds beyond that")
+
+
+def _with_old_name(assumption: Assumption, renamed: Mapping[str, str]) -> Assumption:
+    """If a subject names a rule, that is its last word."""
+    start, blank, rule = assumption.subject.rpartition(" ")
+    return replace(assumption, subject=start + blank + renamed.get(rule, rule))
 
 
 def _beyond(own: Sequence[Assumption], other: Sequence[Assumption]) -> str:

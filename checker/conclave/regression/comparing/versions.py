@@ -18,7 +18,7 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.questions import FIRST_BUDGET, further_questions
+from conclave.checking.questions import FIRST_BUDGET, asks_about_rivals, further_questions
 from conclave.checking.run_engine import limits_duplicates, run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
@@ -126,8 +126,9 @@ class _Comparison:
         self._attempt(lambda rules: rules.run_in_lockstep(_FIRST_STEPS), _SEARCH_SECONDS)
         self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
         rules = self._rules
-        # The verdicts of a search also look beyond the horizon, which the proof does not.
-        if rules and self._proof and not (rules.horizon and rules.size < SMALL_SYSTEM):
+        # The verdicts of a search also look beyond the horizon and at competing candidates, which the proof does not.
+        has_rivals = asks_about_rivals(self._old) or asks_about_rivals(self._new)
+        if rules and self._proof and not has_rivals and not (rules.horizon and rules.size < SMALL_SYSTEM):
             change = self._proved()
             is_same = change.is_none and not any(changed_durations(self._old.model, self._new.model))
             return change if is_same else self._if_states_fit(FEW_STATES) or change

@@ -83,6 +83,7 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             },
             has_company=configuration.engine == EXPLORER or options.threads == 1,
             is_bounded=bool(configuration.bounded),
+            tries_rivals=False,
         )
 
         result, remarks = _run(request, configuration, options.is_recording)

@@ -80,6 +80,8 @@ class Request:
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     is_bounded: bool = False
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
+    tries_rivals: bool = True
+    """Whether the default engine adds competing candidates to a synchronous model. A suite states its timing."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     has_passed_plain_run: bool = False

@@ -26,6 +26,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
+from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
@@ -543,7 +544,7 @@ class Run:
             return False
         if model.parameters.get("n") != self.model.parameters.get("n") or Traits.of(model).has_live_runs:
             return True
-        if budget_of(model) != budget_of(self.model):
+        if budget_of(model) != budget_of(self.model) or present_timing(model) != present_timing(self.model):
             return True
         if verdict.engine == REPLAY and not verdict.beyond:
             return True

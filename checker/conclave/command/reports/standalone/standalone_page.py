@@ -21,6 +21,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
+from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
@@ -124,7 +125,7 @@ class EmbeddedExplorer:
     def data(self, trace: Trace) -> dict[str, Any]:
         """Return the command and the steps that reproduce the trace in the page, for the report's script."""
         title = self.run.title
-        if budget_of(trace.model) != budget_of(self.run.model):
+        if any(timing(trace.model) != timing(self.run.model) for timing in (budget_of, present_timing)):
             title = title_of(self.run.name, trace.model)
         data: dict[str, Any] = {"command": f"conclave explore {title}"}
         if self.page is not None and (run := self._simulator.trace_json(trace)):
