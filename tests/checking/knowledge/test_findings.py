@@ -8,6 +8,7 @@ import pytest
 from conclave import check
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.loading.find_model import shipped_models
+from conclave.command.main import main
 from tests.language.snippets import load_class
 
 MODEL = """
@@ -201,3 +202,53 @@ def test_a_shipped_model_has_words_for_each_finding(name):
     values = {flag: True for flag in flags if cls.declared_parameters[flag].default is False}
     values |= {fault: 1 for fault in ("crashes", "restarts", "cut_links") if fault in cls.declared_parameters}
     assert [one.text for one in assumed_knowledge(cls(**values)) if ".py:" in one.text or not one.subject] == []
+
+
+def test_suspects_misses_a_leader_that_has_stepped_down():
+    source = """
+from conclave import *
+
+class Resigns(Election):
+    leader = Map(Election.Node, Optional(Election.Node), initial=0)
+
+    @fault()
+    def resign(self):
+        when(self.is_leader(0))
+        self.leader[0] = None
+
+    @rule(i=Election.Node)
+    def take_over(self, i):
+        when(self.leader[i] == 0 and self.suspects(i, 0))
+        self.leader[i] = 1
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+    run = check(load_class(source), n=2)
+    assert any("no longer leads, for which suspects is false" in note for note in run.notes)
+    (line,) = run.assumptions
+    assert line.startswith("a perfect failure detector, in take_over") and "after=" in line
+
+
+@pytest.mark.middle
+def test_a_new_access_fails_a_suite_unless_that_is_older(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    suite = tmp_path / "peeks.toml"
+    suite.write_text('model = "local.py"\n[[configuration]]\nname = "a"\nparameters = { n = 2 }\n')
+    # Node 1 sets its flag only after node 0, so both versions have the same states.
+    peeks = PEEKS.replace("not any(self.leads[j] for j in self.Node)", "i == 0 and not self.leads[0] and {}")
+    peeks = peeks.replace("return self.leads[i]", "return i == 0 and self.leads[i]")
+    peeks += "\n    @rule(by=None)\n    def join(self):\n        when(self.leads[0])\n        self.leads[1] = True\n"
+    (tmp_path / "local.py").write_text(peeks.format("True"))
+    (tmp_path / "peeks.py").write_text(peeks.format("not self.leads[1]"))
+    assert main(["check", "peeks.toml", "--record"]) == 0
+
+    suite.write_text(suite.read_text().replace("local.py", "peeks.py"))
+    for command in (["check", "peeks.toml"], ["diff", "local.py", "peeks.py", "n=2"]):
+        assert main(command) == 1
+        assert "claim reads leads of other nodes" in capsys.readouterr().out
+    suite.write_text(re.sub('recorded_with = ".*"', 'recorded_with = "0.8.0"', suite.read_text()))
+    assert main(["check", "peeks.toml"]) == 0

@@ -272,7 +272,7 @@ class _Comparison:
     @property
     def _has_larger_budgets(self) -> bool:
         """Whether the verdicts cover more early timeouts than the states and the compiled rules do."""
-        return any(further_questions(r.model, r.is_bounded) for r in (self._old, self._new))
+        return any(further_questions(r.model, r.is_bounded) or asks_about_rivals(r) for r in (self._old, self._new))
 
     @property
     def _found(self) -> BehaviorDifference | None:

@@ -1,0 +1,53 @@
+"""The default check of a synchronous model lets candidates compete, unless the user has chosen the timing."""
+
+import pytest
+
+from conclave import Param, check
+from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.command.main import main
+from conclave.models.raft import Raft
+
+VOTES_TWICE = """
+from conclave.models.raft import Raft
+
+class VotesTwice(Raft):
+    def is_free(self, i, candidate):
+        return True
+"""
+
+
+class Synchronous(Raft):
+    early_timeouts = Param(0)
+
+
+def test_the_counterexample_has_rivals_and_the_states_stay():
+    run = check(Raft, n=2, quorum=1, properties="uniqueness")
+    stated = check(Raft, n=2, quorum=1, early_timeouts=0, properties="uniqueness")
+    assert stated.holds
+    assert run.figures.states == stated.figures.states
+
+    sent = from_bytes(to_bytes(run.violated["uniqueness"]), lambda: Raft(n=2, quorum=1))
+    assert "early_timeout" in [step.rule.name for step in sent.trace]
+
+
+def test_a_subclass_may_choose_the_timing():
+    assert check(Synchronous, n=2, quorum=1, properties="uniqueness").holds
+
+
+@pytest.mark.middle
+def test_too_many_states_are_sampled(monkeypatch):
+    monkeypatch.setattr("conclave.checking.timing.rivals.SEARCH_SHARE", 0)
+    assert check(Raft, quorum=1, properties="uniqueness", seconds=600).violated
+
+
+@pytest.mark.middle
+def test_the_commands_agree_and_a_suite_keeps_its_meaning(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "twice.py").write_text(VOTES_TWICE)
+    suite = 'model = "twice.py"\n[[configuration]]\nname = "a"\nengine = "auto"\nonly = ["uniqueness"]\n'
+    (tmp_path / "twice.toml").write_text(suite)
+
+    assert main(["run", "twice.py", "--save", "run.json", "--report", "run.html"]) == 1
+    assert main(["replay", "run.json"]) == 1
+    assert main(["diff", "raft", "twice.py", "n=3"]) == 1
+    assert main(["check", "twice.toml"]) == 0
