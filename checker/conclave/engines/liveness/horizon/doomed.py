@@ -39,7 +39,7 @@ class DoomedStates:
         if not doomed.any():
             return doomed
 
-        found = doomed & self._may_lose_goal(self._may_lose_goal(self._is_inside))
+        found = doomed & self._may_flap()
         for kind in self._kinds_of_faults(witness):
             if doomed[kind].all():
                 found |= kind
@@ -58,12 +58,24 @@ class DoomedStates:
                 doomed &= ~exists_until(inner, np.bincount(loops.vertices, minlength=graph.states) > 0)
         return doomed
 
-    def _may_lose_goal(self, afterwards: BoolArray) -> BoolArray:
-        """Return the states from which a run loses a goal by a step into ``afterwards``."""
-        loses = np.zeros_like(afterwards)
+    def _may_flap(self) -> BoolArray:
+        """Return the states from which fair steps can lose a goal twice, and one of them after gaining it.
+
+        Stale leaders that step down, and optional steps such as the requests of clients, are no sign of a livelock.
+        """
+        graph = self._faultless.restricted(self._variant.fairness.group_of_label[self._faultless.labels] >= 0)
+
+        def may_leave(states: BoolArray, afterwards: BoolArray) -> BoolArray:
+            return exists_until(graph, states & exists_next(graph, ~states & afterwards))
+
+        once, twice, after_gain = np.zeros((3, graph.states), np.bool_)
         for goal in self._goals:
-            loses |= goal & exists_next(self._faultless, ~goal & afterwards)
-        return exists_until(self._faultless, loses)
+            loses = may_leave(goal, self._is_inside)
+            once |= loses
+            after_gain |= may_leave(~goal, loses)
+        for goal in self._goals:
+            twice |= may_leave(goal, once)
+        return np.asarray(twice & after_gain)
 
     def _kinds_of_faults(self, witness: Formula | None) -> Iterator[BoolArray]:
         """Yield for each kind the states to which it leads as the first fault of a run, and those as any."""
