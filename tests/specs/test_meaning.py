@@ -149,10 +149,7 @@ class Quorum(Election):
 def test_recovery_is_vacuous_if_no_node_can_be_spared(n: int, needed: int, faults: dict[str, Any], engine: str) -> None:
     verdict = check(Quorum, n=n, needed=needed, properties="recovery", engine=engine, **faults).verdict("recovery")
     is_vacuous = needed == n and "restarts" not in faults
-    if is_vacuous and engine == "por":  # it leaves vacuity to the explorer
-        assert verdict.outcome is Outcome.UNKNOWN
-    else:
-        assert (verdict.outcome, bool(verdict.vacuous)) == (Outcome.HOLDS, is_vacuous)
+    assert (verdict.outcome, bool(verdict.vacuous)) == (Outcome.HOLDS, is_vacuous)
 
 
 @pytest.mark.parametrize("resigns", [True, False])

@@ -172,7 +172,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
         ),
         (
             "chang-roberts",
-            "no dead end",
+            "no dead end (0.8)",  # a restart is a way out of it, so one crash does not suffice
             {"n": 3, "announcement": True, "crashes": 2, "restarts": 2},
             "Node 0 is down since step 1 and node 1 is down since step 2.",
         ),

@@ -146,9 +146,11 @@ def downgrade_if_doomed(
 ) -> Verdict:
     """Return "unknown" if, from some point on, all fair runs end at the horizon, and one does so too early.
 
+    ``downgrade_without_progress`` suffices for the goals that need not last.
+
     valuation: that of the formula and of the witness.
     """
-    if runs.sink is None or is_ctl(formula) or not has_eventuality(formula) or ends_at_last_tick(verdict):
+    if runs.sink is None or not _lasting_goals(formula) or ends_at_last_tick(verdict):
         return verdict
     fault, valuation = _with_faults(runs, formula, valuation)
     in_doubt = DoomedStates(runs, formula, valuation, _lasting_goals(formula)).in_doubt(witness)

@@ -1,7 +1,7 @@
 """Finds the states after which every fair run without a further fault ends at the horizon, and shows nothing.
 
 Near the horizon, any model has such *doomed* states, as after a crash in the last term. They put a verdict in doubt
-only if a kind of fault always leads to one, or if the bounds still leave room to lose a lasting goal twice.
+only if a kind of fault always leads to one, or if the bounds still leave room to gain and lose a goal twice.
 """
 
 from collections.abc import Iterator, Sequence
@@ -59,7 +59,7 @@ class DoomedStates:
         return doomed
 
     def _may_flap(self) -> BoolArray:
-        """Return the states from which fair steps can lose a goal twice, and one of them after gaining it.
+        """Return the states from which fair steps can twice gain a goal and lose it again.
 
         Stale leaders that step down, and optional steps such as the requests of clients, are no sign of a livelock.
         """
@@ -74,8 +74,9 @@ class DoomedStates:
             once |= loses
             after_gain |= may_leave(~goal, loses)
         for goal in self._goals:
-            twice |= may_leave(goal, once)
-        return np.asarray(twice & after_gain)
+            hands_over = goal & after_gain & exists_next(graph, ~goal & once)
+            twice |= may_leave(~goal, exists_until(graph, hands_over))
+        return np.asarray(twice)
 
     def _kinds_of_faults(self, witness: Formula | None) -> Iterator[BoolArray]:
         """Yield for each kind the states to which it leads as the first fault of a run, and those as any."""
