@@ -122,8 +122,8 @@ class Reader:
             line = re.findall("conclave run .*", self._last_output)[-1]
         else:
             line = sentence.strip("`").replace("NAME", "mine").replace("WORD", "horizon")
-        if line.startswith("conclave faults") and not random_cases.is_full:
-            line += " --seconds 3"  # it may take its whole minute
+        if line.split()[1] in ("run", "faults") and not random_cases.is_full:
+            line += " --seconds 3"  # no output is quoted that would need more
         with patch("conclave.command.reports.live.server.LiveServer.serve_forever", side_effect=KeyboardInterrupt):
             self._command(line, EXIT_OK, EXIT_FAILED)
 
