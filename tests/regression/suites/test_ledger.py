@@ -64,7 +64,8 @@ def test_the_last_line_counts_what_is_skipped() -> None:
     others = '[[configuration]]\nname = "one more"\nlarge = true\n[[configuration]]\nname = "two"'
     write(Seat(), 'properties = ["uniqueness", "termination"]', others)
     last = check(0, "--only", "one", "--property", "uniqueness").splitlines()[-1]
-    assert last == "all as expected; skipped: 1 large configuration (add --large), 1 other configuration, 1 verdict"
+    skipped = "1 large configuration (add --large), 1 other configuration, 1 verdict"
+    assert last == f"all as expected; skipped: {skipped}; not recorded: 1 assumption"  # take reads other nodes
 
 
 def test_sizes_that_no_search_has_counted_fail() -> None:
