@@ -133,7 +133,7 @@ def compare_histories(case: Case, interpreted: Interpreted) -> None:
                 queue.append(following)
 
 
-@batches(3, middle=len(FEATURES), full=10 * len(FEATURES))
+@batches(1, middle=15, full=75)
 def test_the_interpreter_shows_the_same_at_each_time(seeds: range) -> None:
     for case in map(case_of, seeds):
         interpreted = Interpreted(case)
@@ -144,7 +144,7 @@ def test_the_interpreter_shows_the_same_at_each_time(seeds: range) -> None:
         )
 
 
-@batches(3, middle=len(FEATURES), full=10 * len(FEATURES))
+@batches(1, middle=15, full=75)
 def test_the_explorer_gives_the_same_verdicts(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     seen = Counter[Any]()

@@ -34,6 +34,9 @@ class Alarm(Crashes):
         when(not self.has_rung)
         self.has_rung = True
 
+    def is_ringing(self):
+        return self.has_rung
+
     @invariant
     def silent(self):
         return not self.has_rung

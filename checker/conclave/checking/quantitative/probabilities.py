@@ -25,7 +25,7 @@ from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
-from conclave.checking.verdicts.temporal import valuation_of
+from conclave.checking.verdicts.temporal import starving_run, valuation_of
 from conclave.engines.liveness.graph import lasso
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.graph.step_names import parse_step_names
@@ -42,6 +42,8 @@ from conclave.language.formulas.formula import OR, Atom, Formula, atom
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
+from conclave.semantics.interpreter.clocked_steps import is_urgent
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
@@ -49,6 +51,7 @@ from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import replay
+from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import elected
@@ -74,6 +77,9 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     solver = MdpSolver(_progress_reporter(request))
     partial_results = list[tuple[str, str]]()
     query, event = _reachability_problem(runs, until, solver)
+    may_miss_in_time = clock_of(runs.exploration.model) is not None and query.traps.any()
+    if may_miss_in_time and (standstill := describe_starvation(starving_run(runs))):
+        raise UsageError(standstill)
     if umb is not None:
         replace_file(umb, umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards}))
 
@@ -282,12 +288,13 @@ def _is_tick(rule: Rule) -> bool:
 def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     """Return the reason why unbounded time may pass before the goal is reached, or "" if there is none.
 
-    If no timer runs, time passes without a step, unless a prompt step is enabled. If timers are restarted infinitely
+    If no timer runs, time passes without a step, unless an urgent step is enabled. If timers are restarted infinitely
     often, ticks form a cycle.
     """
     rules = runs.exploration.model.rules
+    clock = clock_of(runs.exploration.model)
     ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
-    urgent = _enabled_states(runs, [rule for rule in rules if rule.timing is Timing.PROMPT])
+    urgent = _enabled_states(runs, [rule for rule in rules if is_urgent(clock, rule)])
     untimed = query.before_goal & ~ticks & ~urgent
 
     tick = OR.join(rule.name for rule in rules if _is_tick(rule))
@@ -296,6 +303,7 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     names = []
     if waiting.any():
         slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
+        slow = [rule for rule in slow if not is_urgent(clock, rule)]
         names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()]
 
     if names:

@@ -21,6 +21,7 @@ from conclave.language.model import Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.settling import tying_timeouts
+from conclave.semantics.interpreter.clocked_steps import is_urgent
 from conclave.semantics.interpreter.horizon import HORIZON
 
 
@@ -66,7 +67,7 @@ class _Game:
     """The steps other than faults, by who chooses them. A ``goal`` is a mask of labels."""
 
     def __init__(self, runs: RunGraph) -> None:
-        self._model = runs.exploration.model
+        model = runs.exploration.model
         self._rules = runs.exploration.system.rules
         self._rule_of_label = runs.labels.rules()
 
@@ -75,11 +76,11 @@ class _Game:
         sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
         self.moves = _Moves(graph.states, sources, graph.targets, graph.labels)
 
-        random = tying_timeouts(self._model.rules)
+        random = tying_timeouts(model.rules)
         is_tick = self.labels(lambda rule: rule.timing is Timing.TICK)[graph.labels]
         is_drawn = is_tick | self.labels(lambda rule: rule.method in random)[graph.labels]
         is_fair = self.labels(lambda rule: rule.is_fair)[graph.labels]
-        is_untimed = self.labels(self._may_take_any_time)[graph.labels]
+        is_untimed = ~is_tick & ~self.labels(lambda rule: is_urgent(clock_of(model), rule))[graph.labels]
         # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
         is_awaited = is_fair & ~is_untimed & ~self.moves.origins(is_tick)[sources]
 
@@ -89,12 +90,6 @@ class _Game:
 
     def labels(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
         return np.asarray(np.array([*map(is_meant, self._rules)])[self._rule_of_label])
-
-    def _may_take_any_time(self, rule: Rule) -> bool:
-        clock = clock_of(self._model)
-        assert clock is not None
-        has_deadline = rule.method in clock.timeouts and clock.timeouts[rule.method].has_deadline
-        return rule.kind is RuleKind.RULE and rule.timing is Timing.LATE and not has_deadline
 
     def forces_forever(self, goal: BoolArray, region: BoolArray) -> BoolArray:
         """Shrink ``region`` until the scheduler can force the goal from each state, and no fair rule leads out."""

@@ -81,14 +81,18 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
 
 def _unless_starved(runs: RunGraph, verdict: Verdict) -> Verdict:
     """Return the verdict, or "unknown" with a fair run in which a timeout never expires."""
+    trace = starving_run(runs)
+    return verdict if trace is None else starved(replace(verdict, trace=trace))
+
+
+def starving_run(runs: RunGraph) -> Trace | None:
     model = runs.exploration.model
     if runs not in _STARVING_RUNS:
         formula = none_starves(model)
         runs.evaluate([*atoms_of(formula).values()])
         lasso = decide(runs, formula).lasso
         _STARVING_RUNS[runs] = None if lasso is None else replay(model, *runs.lasso(lasso))
-    trace = _STARVING_RUNS[runs]
-    return verdict if trace is None else starved(replace(verdict, trace=trace))
+    return _STARVING_RUNS[runs]
 
 
 def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:

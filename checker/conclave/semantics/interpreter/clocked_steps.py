@@ -64,6 +64,16 @@ def is_owed_a_leader(model: Any) -> bool:
     return not is_stalled and bool(lacks_leader(model))
 
 
+def is_urgent(clock: Clock | None, rule: Rule) -> bool:
+    """Return whether only a limited time can pass while a rule stays enabled."""
+    if rule.timing is Timing.PROMPT:
+        return True
+    if clock is None or rule.kind is RuleKind.FAULT:
+        return False
+    timeout = clock.timeouts.get(rule.method)
+    return must_be_received(clock, rule) if timeout is None else timeout.has_deadline
+
+
 class ClockedSteps:
     """Adds the clock to the steps of an interpreter.
 
