@@ -24,7 +24,7 @@ TOPICS = {
     "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
-    "Steps": "rule timeout receive fault when within initial Uniform Weighted",
+    "Steps": "rule timeout restart_timer receive fault when within initial Uniform Weighted",
     "Properties": "invariant reachable step_property temporal refines all_but with_probability_1 left_out LeftOut",
     "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
     "next_ implies step atom Formula",

@@ -23,7 +23,9 @@ def test_the_end_of_ties_hides_no_livelock(model: type[Model], n: int, longest: 
 
 
 @pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")
-@pytest.mark.parametrize("model", [traps.PingPong, *map(large, [traps.ZeroPeriod, traps.BusyPrompt, traps.BoundedBeats])])
+@pytest.mark.parametrize(
+    "model", [traps.PingPong, *map(large, [traps.ZeroPeriod, traps.BusyPrompt, traps.BoundedBeats])]
+)
 @pytest.mark.parametrize("engine", ["explorer", *map(middle, ["por", "bdd", "induction", "bmc"])])
 @pytest.mark.parametrize("beside", [(), middle(("silent once",)), large(("silent in the end",))], ids=str)
 def test_nothing_holds_because_time_stops(model: type[Model], engine: str, beside: tuple[str, ...]) -> None:

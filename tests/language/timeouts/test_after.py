@@ -100,6 +100,13 @@ def test_a_tick_is_the_common_factor(load, after, parameters, resolution):
     assert clock_of(load(waiting(f"after={after}"))(**parameters)).resolution == resolution
 
 
+def test_wide_ranges_in_fine_ticks_are_refused_unless_the_resolution_is_given(load):
+    cls = load(waiting("after=(150, 300)"))
+    with pytest.raises(ModelMistake, match=r"multiples of 50 \(50 for 1\)"):
+        cls(latency=1)
+    assert clock_of(cls(latency=1, resolution=1)).latency == 1
+
+
 def test_a_resolution_has_to_divide_the_durations(load):
     with pytest.raises(UsageError, match="a factor of 150"):
         load(waiting("after=150"))(resolution=100)

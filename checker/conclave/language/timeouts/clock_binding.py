@@ -117,7 +117,9 @@ def _empty_clock(model: Any, rules: Sequence[Rule], durations: dict[str, _Durati
     longest = [max(duration.longest for duration in _all(_durations(model, rule, INITIAL_SIZE))) for rule in rules]
     ends = {end for by_keys in durations.values() for duration in _all(by_keys) for end in duration}
     slowest = rules[longest.index(max(longest))]
-    resolution = choose_resolution(model, ends, max(longest), slowest.position)
+    timers = (possible.durations for by_keys in durations.values() for possible in by_keys.values())
+    widths = [min(most - least for least, most in timer) for timer in timers]
+    resolution = choose_resolution(model, ends, widths, max(longest), slowest.position)
 
     longest += {
         timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers

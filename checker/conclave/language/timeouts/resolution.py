@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 from itertools import count
-from math import gcd
+from math import gcd, prod
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
@@ -15,12 +15,23 @@ MAX_TICKS = 1000
 _MANY_TICKS = 100
 """A duration of more ticks gets a warning. It is affordable only while the timers keep in step."""
 
+_MANY_DRAWS = 10_000
+_MAX_DRAWS = 1_000_000
+"""The same two limits for the combinations in which all ranges can end. Three nodes of Raft have some hundred states
+for each of them."""
+
 _PROPOSED_TICKS = 12
 """Rounder durations have at most so many ticks."""
 
 
-def choose_resolution(model: Any, durations: Collection[int], longest: int, position: Position | None) -> int:
-    """Return the length of a tick in the author's unit. ``position`` is that of the ``longest`` timeout."""
+def choose_resolution(
+    model: Any, durations: Collection[int], widths: Collection[int], longest: int, position: Position | None
+) -> int:
+    """Return the length of a tick in the author's unit.
+
+    widths: that of each timer's range.
+    position: that of the ``longest`` timeout.
+    """
     parameters = model.parameters
     numbers = {*durations, parameters[LATENCY], parameters[LONGEST_STALL]}
     if hasattr(type(model), "spend_drift"):
@@ -37,11 +48,13 @@ def choose_resolution(model: Any, durations: Collection[int], longest: int, posi
 
     longest = max(longest, parameters[LATENCY])
     ticks = longest // common
-    if ticks > _MANY_TICKS:
+    # If the durations are round already, many draws are due to the number of nodes.
+    draws = prod(width // common + 1 for width in widths) if ticks > 2 * _PROPOSED_TICKS else 1
+    if ticks > _MANY_TICKS or draws > _MANY_DRAWS:
         problem = f"the durations may be too fine to search: {longest} takes {ticks} ticks of {common}"
         advice = "a Timer counts every unit, so choose a larger unit" if model._timers else _rounder(numbers, longest)
         remedy = f"{advice}; or give {RESOLUTION}={common} to keep them"
-        if ticks > MAX_TICKS:
+        if ticks > MAX_TICKS or (ticks > _MANY_TICKS and draws > _MAX_DRAWS):
             raise ModelMistake(problem, remedy, position)
         warn(model, ModelWarning("fine durations", problem, remedy, position))
     return common

@@ -38,7 +38,8 @@ def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, ra
         match = _RANGE.fullmatch(text)
         if match is None or int(match[3] or 1) == 0:
             raise UsageError(f"{assignment} is no range: write {name}=2..5, or with a step, {name}=100..400:50")
-        first, last = int(match[1]), int(match[2])
+        first = int(match[1])
+        last = int(match[2])
         if first > last:
             raise UsageError(f"{assignment} is reversed: write {name}={last}..{first}")
         ranges[name] = range(first, last + 1, int(match[3] or 1))
