@@ -6,6 +6,7 @@ from typing import Any
 from conclave.base.errors import ModelFault
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
@@ -32,6 +33,9 @@ def recovery_notes(result: Run) -> Iterator[str]:
     verdict = next((verdict for verdict in result.verdicts if verdict.property == _RECOVERY), None)
     if verdict is None or not isinstance(model, Election):
         return
+
+    if verdict.outcome is Outcome.HOLDS and verdict.failover is None and clock_of(model) is not None:
+        yield "the longest time without a leader needs --engine explorer; other engines check a limit, leader_within="
 
     has_rules = Traits.of(model).has_editable_rules
     if verdict.outcome is Outcome.HOLDS and has_rules and takes_turns(model):
