@@ -35,7 +35,7 @@ def pairs() -> Iterator[Any]:
         for column, name in enumerate(TESTS):
             if (feature.name, name) in _DEFAULT:
                 marks = []
-            elif not feature.is_code and (row % len(TESTS) == column or feature.name in _SEVERAL_QUESTIONS):
+            elif not feature.is_code and row % len(TESTS) == column:
                 marks = [pytest.mark.middle]
             else:
                 marks = [pytest.mark.full]
