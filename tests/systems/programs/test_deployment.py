@@ -222,8 +222,7 @@ def test_a_port_of_one_machine_is_a_lock_if_it_really_is(tmp_path, kind, then, o
 
     main = f"{source}\nwhile not (sock := take(7000)): time.sleep(1)\nself.sock, self.leader = sock, self.me"
     result = checked(tmp_path, main, claims=("uniqueness", "recovery"), machines="one", crashes=1)
-    assert outcome(result) == ("violated" if second else "holds")
-    assert outcome(result, "recovery") == "holds"
+    assert outcome(result) == outcome(result, "recovery") == ("violated" if second else "holds")
 
 
 @pytest.mark.parametrize("host", ["f'node{k}'", middle("f'peer-{k}.example'")])
