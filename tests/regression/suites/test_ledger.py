@@ -48,7 +48,8 @@ def check(status: int, *words: str) -> str:
 
 
 def make_old() -> None:
-    SUITE.write_text(re.sub(r"(?m)^recorded_with.*\n", "", SUITE.read_text()))
+    """Remove the keys that version 0.6.0 did not write."""
+    SUITE.write_text(re.sub(r"(?m)^(recorded_with|limits).*\n", "", SUITE.read_text()))
 
 
 def test_a_property_that_is_asked_for_and_left_out_fails() -> None:
