@@ -115,7 +115,7 @@ def test_the_times_of_files_do_not_decide_what_is_excused(engine: str, seat: Sea
     make_old()
     for seconds in (-1000, 1000):
         os.utime(MODEL, (time.time() + seconds,) * 2)
-        assert check(status).endswith("; excused: 1 difference\n") == (status == 0)
+        assert check(status).endswith("; excused: 1 difference; not recorded: 1 assumption\n") == (status == 0)
 
 
 @pytest.mark.parametrize("bound", BOUNDS)
