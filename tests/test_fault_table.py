@@ -24,7 +24,15 @@ BEGIN = "<!-- tests/test_fault_table.py writes this part -->\n"
 END = "<!-- end of that part -->\n"
 
 FAULTS = {fault.name: fault for fault in (NO_FAULT, *GENERAL)}
-COLUMNS = ("no fault", "crash", "crash and restart", "lost message", "wrong suspicion", "partition")
+COLUMNS = (
+    "no fault",
+    "crash",
+    "crash while sending",
+    "crash and restart",
+    "lost message",
+    "wrong suspicion",
+    "partition",
+)
 """Rows of ``conclave faults``."""
 
 ROWS = (

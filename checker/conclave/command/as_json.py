@@ -14,7 +14,7 @@ from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
-from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
@@ -215,7 +215,7 @@ def _value(value: Value | None) -> str | list[float] | None:
 
 def initial_as_dict(trace: Trace) -> dict[str, str]:
     variables = zip(trace.model.variables.items(), trace.initial, strict=True)
-    hidden = clock_names(trace.model)
+    hidden = hidden_names(trace.model)
     return {name: var_type.show(value) for (name, var_type), value in variables if name not in hidden}
 
 

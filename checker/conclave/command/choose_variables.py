@@ -10,7 +10,7 @@ from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Bound, Run, Verdict
-from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.variable_choice import VariableChoice, names_in_path
 
@@ -30,7 +30,7 @@ def parse_choice(args: argparse.Namespace, model: Model) -> VariableChoice:
     if not Traits.of(model).holds_objects:
         if networks := (choice.shown | choice.hidden) & model.networks.keys():
             raise UsageError(f"{min(networks)} is a network, whose messages are always shown: name variables only")
-        hidden = {*model.networks, *clock_names(model)}
+        hidden = {*model.networks, *hidden_names(model)}
         _check_names(choice, [name for name in model.variables if name not in hidden], type(model).__name__)
     return choice
 

@@ -85,6 +85,15 @@ class Links:
     """The size of the model that ``capacity`` stands for."""
     timing: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """The variables of the clock that have an entry for each link. Dropping its messages resets them."""
+    last_sent: str = field(default="", compare=False, repr=False)
+    """With ``partial_sends``, the variable that holds the messages of the last step."""
+    unsent: str = field(default="", compare=False, repr=False)
+    """The fault that takes one of these back."""
+
+    @property
+    def companions(self) -> tuple[str, ...]:
+        """The hidden variables with an entry for each link."""
+        return (*self.timing, self.last_sent) if self.last_sent else self.timing
 
     @property
     def is_open(self) -> bool:
@@ -303,6 +312,13 @@ class NetworkView:
             link = f"the link from {self._links.node.show(source)} to {self._links.node.show(target)}"
             problem = f"{link} is full: {self._name} has capacity {self._links.capacity}"
             raise Overflow(problem, self._links.bound, len(queue) + 1)
+        self._put(queue, plain)
+
+        model: Any = self._model
+        if self._links.last_sent and model.__may_crash__(source):
+            self._put(getattr(model, self._links.last_sent)[source][target], plain)
+
+    def _put(self, queue: Any, plain: types.Plain) -> None:
         put = queue.append if self._links.order is Order.FIFO else queue.add
         put(to_view(self._links.carries, plain))
 
@@ -324,7 +340,7 @@ class NetworkView:
 
     def drop(self, source: Any, target: Any) -> None:
         self.queue(source, target).place().write(())
-        for name in self._links.timing:
+        for name in self._links.companions:
             typ: Any = self._model.variables[name]
             slot = Slot(self._slot.variables, name)
             for end in (source, target):

@@ -95,7 +95,9 @@ def test_generated_faults_alone_and_in_pairs(seed: int, capsys: pytest.CaptureFi
 @pytest.mark.middle
 def test_each_command_shows_its_run(capsys: pytest.CaptureFixture[str]) -> None:
     off = ("partitions=0", "broken_links=0", "cut_links=0", "duplicates=0", "order=fifo", "wrong_suspicions=0")
-    table = as_json(capsys, "faults", "bully", "n=2", *off, "--seconds", "inf", "--report", "page.html")
+    table = as_json(
+        capsys, "faults", "bully", "n=2", *off, "partial_sends=false", "--seconds", "inf", "--report", "page.html"
+    )
     assert [row["fault"] for row in table["rows"]] == ["no fault", "crash", "crash and restart", "lost message"]
     assert "crash and restart: uniqueness" in Path("page.html").read_text()
 

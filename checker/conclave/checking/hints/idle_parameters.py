@@ -16,6 +16,12 @@ from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.detector import FailureDetector
+from conclave.language.faults.partial_sends import (
+    NOTHING_TO_CUT,
+    PARTIAL_SENDS,
+    asks_for_partial_sends,
+    last_sent_variables,
+)
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
@@ -120,6 +126,8 @@ def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
         starts_whole = all(all(alive) for alive in model.initial_values["alive"])
         if not model.crashes and starts_whole and not _has_party_crashes(model) and not source.may_stop_nodes():
             yield "no node goes down without crashes="
+    elif name == PARTIAL_SENDS and asks_for_partial_sends(model) and not last_sent_variables(model):
+        yield NOTHING_TO_CUT if model.parameters.get("crashes") else "no node goes down without crashes="
     elif name == "wrong_suspicions" and isinstance(model, FailureDetector):
         if not source.mentions(*_DETECTOR, f"{name}_left"):
             yield "it never asks suspects(i, j)"

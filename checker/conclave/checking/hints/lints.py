@@ -17,6 +17,7 @@ from conclave.language.data.types import MapType
 from conclave.language.diagnostics.remedies import node_type_in
 from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
 from conclave.semantics.frontend.source import source_of
@@ -149,7 +150,8 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
     interpreter = Interpreter(model)
     last = search.representatives or search.states
     maps = [(k, name, typ) for k, (name, typ) in enumerate(model.variables.items()) if isinstance(typ, MapType)]
-    local = [(k, name) for k, name, typ in maps if typ.keys == tuple(model.Node) and name not in model.networks]
+    links = {*model.networks, *last_sent_variables(model)}
+    local = [(k, name) for k, name, typ in maps if typ.keys == tuple(model.Node) and name not in links]
 
     reported = set()
     for number in range(0, last, max(last // _SPREAD_SAMPLES, 1)):

@@ -33,7 +33,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Increase, Pump, parts_of
-from conclave.semantics.traces.shown_variables import clock_names, shown_variables
+from conclave.semantics.traces.shown_variables import hidden_names, shown_variables
 from conclave.semantics.traces.trace_text import join_with_or
 
 if TYPE_CHECKING:
@@ -247,7 +247,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
 
 def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
     """Describe a part of the state whose maximum rises from each sampled depth to the next; "" if there is none."""
-    own = [variable for variable in shown_variables(model) if variable.name not in clock_names(model)]
+    own = [variable for variable in shown_variables(model) if variable.name not in hidden_names(model)]
     peaks: dict[str, list[int]] = {}
     deepest: dict[str, tuple[str, Type, int]] = {}
     for k, states in enumerate(samples.values()):

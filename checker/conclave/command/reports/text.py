@@ -11,7 +11,7 @@ from conclave.semantics.results.probabilistic_results import Average, Chances, V
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
@@ -110,7 +110,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
     for message in step.sent:
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
 
-    hidden = (budget_names(trace.model) - clock_names(trace.model)) | partition_variables(trace.model)
+    hidden = (budget_names(trace.model) - hidden_names(trace.model)) | partition_variables(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
         is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires

@@ -14,6 +14,7 @@ from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORT
 from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported
 from conclave.language.data.counters import counter_types
 from conclave.language.data.sizes import open_sizes, resized
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
@@ -97,6 +98,8 @@ def proof_subject(
     clock = clock_of(model)
     if networks and clock is not None and clock.latency:
         raise Unsupported("with a latency, links need a capacity, since the ages of their messages are counted")
+    if networks and last_sent_variables(model):
+        raise Unsupported("with partial_sends, links need a capacity, since their last messages are taken back")
     if counter_limit is not None:
         model = absolute_model(model, counter_limit)
     if networks:

@@ -26,6 +26,7 @@ from conclave.engines.confluence.dead_variables import dead_cells, reset_step
 from conclave.engines.confluence.invariant import LocalInvariant
 from conclave.engines.confluence.timing import due_cells, waits_for_others, without_timing
 from conclave.engines.confluence.variables import Preimage, Variables
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.timeouts.expansion import waits_for_halts
 from conclave.semantics.compiler.timed_steps import sending
 from conclave.semantics.interpreter.subject import Traits
@@ -129,7 +130,7 @@ class AbstractSystem:
         """Return where a step changes a scalar, except in a network or a counter, which may shift back."""
         variables = self.variables
         model = self.system.model
-        ignored = {*model.networks, *(variable.name for variable in model.counting)}
+        ignored = {*model.networks, *last_sent_variables(model), *(variable.name for variable in model.counting)}
         changes = list[Bdd]()
         for cell, bits in step.scalars.items():
             if self.system.cells[cell].variable not in ignored:

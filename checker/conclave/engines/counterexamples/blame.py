@@ -14,6 +14,7 @@ from conclave.engines.counterexamples.why_temporal import describe_parties, desc
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain
+from conclave.language.faults.partial_sends import unsent
 from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
@@ -87,6 +88,9 @@ class FaultEvents:
         source = arrow.message.source
         target = arrow.message.target
         state = self.trace.states[min(arrow.end, len(self.trace.states) - 1)]
+
+        if self.trace.steps[arrow.end - 1].rule.function is unsent:
+            return f"{self.describe_message(arrow.message)} never leaves, as {self.name(source)} crashes while sending"
 
         cause = ""
         if target is not None and self.crashed_or_restarted(self.trace.steps[arrow.end - 1]) == target:
@@ -311,7 +315,7 @@ class BlameAnalysis:
         without = Intervention(without=frozenset({number}))
 
         lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
-        if step.rule.action is RuleAction.LOSE:
+        if step.rule.action is RuleAction.LOSE or step.rule.function is unsent:
             for arrow in lost:
                 if arrow.end == number:
                     delivered = Intervention(frozenset({number}), {number: arrow.message})

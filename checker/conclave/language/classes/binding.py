@@ -34,6 +34,7 @@ from conclave.language.diagnostics.mistakes import did_you_mean, map_all
 from conclave.language.diagnostics.source_positions import as_mistake, is_environment_file
 from conclave.language.diagnostics.warnings import init_warnings
 from conclave.language.faults.fault_bounds import with_budget
+from conclave.language.faults.partial_sends import last_sent_variables, note_last_steps, unsent_rules
 from conclave.language.faults.party_crashes import crash_rules, party_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
@@ -174,6 +175,10 @@ def _bind_variables(model: BoundModel) -> _Initializers:
         initializers[name] = (initial, None)
 
     vars(model)["networks"] = networks
+    note_last_steps(model)
+    for name, network in last_sent_variables(model).items():
+        variables[name] = variables[network]
+        initializers[name] = (None, None)
     _set_variables(model, variables, model.declared_variables)
     return initializers
 
@@ -216,6 +221,7 @@ def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
 def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules = list(bound_rules(type(model), model.rule_names, model.networks, resolve=model._resolve, model=model))
     rules += crash_rules(model)
+    rules += unsent_rules(model)
     if has_durations(type(model)) and is_timed(model):
         _bind_clock(model, rules, initializers)
     elif leader_limit(model) is not None:

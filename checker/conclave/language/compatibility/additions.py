@@ -255,7 +255,8 @@ def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str,
     original = getattr(addition.owner, name)
     parameters = [member for member in addition.names if _is_parameter(addition, member)]
 
-    if _is_int_parameter(member) and name in parameters and clashes.keys() == {name}:
+    is_flag = all(isinstance(one, Parameter) and type(one.default) is bool for one in (member, original))
+    if (is_flag or _is_int_parameter(member)) and name in parameters and clashes.keys() == {name}:
         subclasses = addition.user_classes(cls)
         read = {used for function in functions_of(subclasses) for used in names_in(function.__code__)}
         declarations = [value for sub in subclasses for value in vars(sub).values() if isinstance(value, Domain)]

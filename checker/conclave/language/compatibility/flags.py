@@ -9,6 +9,9 @@ from conclave.language.compatibility.additions import added
 # language/model.py
 CHECK_ENVIRONMENT = added("check_environment")
 
+# language/faults/crashes.py
+PARTIAL_SENDS = added("partial_sends")
+
 # language/faults/clocks.py
 HANGS = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
 DRIFTED = added("drifted")

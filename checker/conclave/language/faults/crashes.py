@@ -1,5 +1,6 @@
 """``Crashes``: a mix-in that adds crashes and restarts to any model whose steps are taken by nodes."""
 
+from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Var
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED, Param
@@ -11,15 +12,18 @@ class Crashes(Model):
 
     A crashed node takes no steps: neither ``@receive`` nor any rule that it is the actor of (see ``rule``). Messages in
     transit to it, and those sent while it is down, are lost; messages that it sent earlier still arrive. ``restarts=0``
-    gives crash-stop, any other value crash-recovery.
+    gives crash-stop, any other value crash-recovery. With ``partial_sends``, a crash can cut a broadcast short.
 
     ``forget`` resets a node's volatile state; all other variables are stable storage. ``wake`` is the node's first
     action after a restart. With ``crashes=0``, the mix-in adds no state bits and no rules.
     """
 
+    __has_partial_sends__ = flags.PARTIAL_SENDS
+
     n = Param(3, "nodes", least=1)
     crashes = Param(0, "crashes in a run", least=0, unlimited=True)
     restarts = Param(0, "restarts in a run", least=0, unlimited=True)
+    partial_sends = Param(False, "a node may crash before all messages of its last step have left")
 
     Node = Range(n)
     alive = Map(Node, Bool, initial=True)
@@ -51,6 +55,10 @@ class Crashes(Model):
         self.disconnect(i)
         self.__on_crash__(i)
         self.forget(i)
+
+    def __may_crash__(self, i: int) -> bool:
+        """Return whether the messages of a process are noted for ``partial_sends``. Others would only add states."""
+        return i in self.Node and self.is_alive(i) and (self.crashes == UNLIMITED or self.crashes_left > 0)
 
     def __on_crash__(self, i: int) -> None:
         """Crash hook for the environment classes; ``forget`` is reserved for the model."""

@@ -20,6 +20,12 @@ from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.faults.links import NoEffect
+from conclave.language.faults.partial_sends import (
+    NOTHING_TO_CUT,
+    PARTIAL_SENDS,
+    asks_for_partial_sends,
+    cuttable_networks,
+)
 from conclave.language.model import Model, RuleAction
 from conclave.language.network import ANY, FIFO, Network
 from conclave.language.parameter_text import instantiate
@@ -70,6 +76,7 @@ GENERAL = (
     Fault("lost message", {"losses": 1}),
     Fault("partition", {"partitions": 1}),
     Fault("wrong suspicion", {"wrong_suspicions": 1}),
+    Fault("crash while sending", {"crashes": 1, PARTIAL_SENDS: True}),
     Fault("lost connection", {"cuts": 1}),
     Fault("slow message", {"delays": 1}),
     Fault("duplicated message", {"duplicates": 1}),
@@ -87,7 +94,12 @@ GENERAL = (
 _TIMING = {SLOW_LINKS: "slow link", EARLY_TIMEOUTS: "early timeout"}
 """The faults of the models with ``@timeout``. In others, a parameter of such a name is the model's own."""
 
-_OFF = {**{name: 0 for fault in GENERAL for name in fault.values}, "order": FIFO, "links": Topology.ALL}
+_OFF = {
+    **{name: 0 for fault in GENERAL for name in fault.values},
+    "order": FIFO,
+    "links": Topology.ALL,
+    PARTIAL_SENDS: False,
+}
 _ENVIRONMENT = ("conclave.language.", "conclave.systems.actors.", "conclave.systems.programs.")
 _MAX_CHOSEN = 3
 """Of the possible switches of one fault, so many are combined in every way. All of them together are tried, too."""
@@ -170,6 +182,8 @@ def why_refused(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str
         return refusal.reason
     except UsageError as refusal:
         return next((_REFUSALS[name] for name in fault.values if name in _REFUSALS), str(refusal))
+    if PARTIAL_SENDS in fault.values and asks_for_partial_sends(model) and not cuttable_networks(model):
+        return NOTHING_TO_CUT
     if fault.name == _TIMING[SLOW_LINKS] and not fault.rule and not has_timed_links(model):
         return "no message has to arrive in time"
     return ""

@@ -36,6 +36,7 @@ from conclave.language.rules import Timing
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE, waits_for_halts
+from conclave.semantics.compiler import partial_sends
 from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
 from conclave.semantics.compiler.checks import (
     blame_model,
@@ -762,6 +763,8 @@ class Compiler:
         try:
             if self._clocked is not None:
                 self._clocked.begin(context, rule, None if is_group else candidate.arguments)
+            if not is_group:
+                partial_sends.begin_step(evaluator, rule, candidate.arguments)
             if rule.is_delivery_optional:
                 link = self._link_cells(rule, candidate)[candidate.slot or 0 :]
                 context.guard(context.current(link[0]))

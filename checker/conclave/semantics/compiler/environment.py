@@ -47,6 +47,10 @@ def never_returns(evaluator: Evaluator, process: Value) -> Expr:
     return _call_hook(evaluator, "never_returns", [process])
 
 
+def may_crash(evaluator: Evaluator, process: Value) -> Expr:
+    return _call_hook(evaluator, "__may_crash__", [process])
+
+
 def is_stalled(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
     """Return the condition that a node is paused or, for a rule that ``may_hang``, hung."""
     hooks = ("is_paused", "is_hung") if may_hang else ("is_paused",)

@@ -11,7 +11,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.access_log import Access
-from conclave.semantics.compiler.environment import in_range, is_deliverable
+from conclave.semantics.compiler.environment import in_range, is_deliverable, may_crash
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.packing import pack
 from conclave.semantics.compiler.parts import element
@@ -102,6 +102,10 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
     from_, to = (scalar_index(terms, links.node, end.leaf) for end in (source, target))
     context.sent.append(SentMessage(context.path, name, from_, to, pack(terms, message), arrives))
     context.branch(arrives, lambda: _enqueue(evaluator, place, message, name, node), lambda: None)
+    if links.last_sent:
+        copy = link(evaluator, links.last_sent, source, target, node)
+        is_noted = terms.and_(arrives, may_crash(evaluator, source))
+        context.branch(is_noted, lambda: _enqueue(evaluator, copy, message, name, node), lambda: None)
     del context.accesses[logged:]  # delivery is the environment's work
     return NONE
 
@@ -125,7 +129,7 @@ def _enqueue(evaluator: Evaluator, place: Place, message: Value, name: str, node
 
 
 def _drop(evaluator: Evaluator, name: str, source: Any, target: Any, node: Node) -> Any:
-    for variable in (name, *evaluator.model.networks[name].timing):
+    for variable in (name, *evaluator.model.networks[name].companions):
         place = link(evaluator, variable, source, target, node)
         evaluator.context.store(place, first_value(evaluator.terms, place.type), node.position)
     return NONE

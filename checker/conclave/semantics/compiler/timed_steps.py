@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Argument
 from conclave.language.timeouts.expansion import DUE
@@ -133,7 +134,7 @@ class TimedSteps:
 
     def _has_effect(self, step: Instance) -> Expr:
         terms = self._terms
-        networks = self._model.networks
+        networks = {*self._model.networks, *last_sent_variables(self._model)}
         if self._model.rules[step.rule].network is not None:
             return terms.true
 

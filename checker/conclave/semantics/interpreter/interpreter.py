@@ -17,12 +17,14 @@ from conclave.language.data.lifted_bounds import ignores_bounds
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.language.timeouts.clock import clock_of
+from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 from conclave.semantics.interpreter.timed_steps import TimedSteps
 
@@ -55,6 +57,7 @@ class Interpreter:
         self.timing: TimedSteps | None = None
         self.clocked = None
         self._ignores_pauses = False
+        self._has_partial_sends = bool(last_sent_variables(model))
         if (clock := clock_of(model)) is not None:
             from conclave.semantics.interpreter.clocked_steps import ClockedSteps
 
@@ -232,6 +235,8 @@ class Interpreter:
 
     def _execute(self, rule: Rule, step: Step) -> None:
         model = self.model
+        if self._has_partial_sends:
+            partial_sends.begin_step(model, rule, step)
         arguments = [argument.value for argument in step.arguments]
         if rule.network is not None:
             target, source, message = arguments[:3]

@@ -14,6 +14,7 @@ from conclave.base.errors import Disabled
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.expansion import DUE
@@ -35,7 +36,8 @@ class TimedSteps:
         self._timeouts = [rule for rule in model.rules if rule.expiry is Expiry.ON_TIME]
 
         names = list(model.variables)
-        self._compared = [k for k, name in enumerate(names) if name != DUE and name not in model.networks]
+        ignored = {DUE, *model.networks, *last_sent_variables(model)}
+        self._compared = [k for k, name in enumerate(names) if name not in ignored]
         self._due_index = names.index(DUE) if DUE in names else None
         self._last_halt: tuple[State, bool] | None = None
 

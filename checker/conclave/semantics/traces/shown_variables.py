@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from conclave.language.data.types import IntType, MapType, Plain, Type
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.timeouts.clock import clock_of
 
@@ -31,16 +32,17 @@ class _Time(IntType):
 def shown_variables(model: Model) -> Iterator[ShownVariable]:
     clock = clock_of(model)
     timeouts = {} if clock is None else {timeout.waited: timeout for timeout in clock.timeouts.values()}
+    hidden = hidden_names(model)
     for number, (name, typ) in enumerate(model.variables.items()):
-        if clock is None or name not in clock.variables:
+        if name not in hidden:
             yield ShownVariable(number, name, name, typ)
-        elif name in timeouts and timeouts[name].has_deadline:
+        elif clock is not None and name in timeouts and timeouts[name].has_deadline:
             yield ShownVariable(number, name, f"waited for {timeouts[name].rule.name}", _as_time(typ, clock.resolution))
 
 
-def clock_names(model: Model) -> frozenset[str]:
+def hidden_names(model: Model) -> frozenset[str]:
     clock = clock_of(model)
-    return frozenset(() if clock is None else clock.variables)
+    return frozenset(() if clock is None else clock.variables).union(last_sent_variables(model))
 
 
 def _as_time(typ: Type, resolution: int) -> Type:

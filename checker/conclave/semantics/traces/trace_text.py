@@ -27,7 +27,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
-from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.state_wording import StateWording
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -174,7 +174,7 @@ def budget_names(model: Model) -> frozenset[str]:
     shared = {f"{fault}_left" for fault in faults}
     if budget_of(model) is not None:
         shared |= {EARLY_TIMEOUTS_LEFT, DUE}
-    shared |= clock_names(model)
+    shared |= hidden_names(model)
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 

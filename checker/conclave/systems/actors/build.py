@@ -10,6 +10,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
 from conclave.language.compatibility.additions import additions_of
 from conclave.language.diagnostics.source_positions import class_position, position_of
+from conclave.language.faults.partial_sends import PARTIAL_SENDS
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
@@ -47,7 +48,7 @@ def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
     for name, attr in attrs.items():
         is_added = any(name in one.names for one in additions_of(system) if one.owner is system or one.is_observer)
         is_parameter = isinstance(attr, Parameter) and name in system.declared_parameters
-        if hasattr(system, name) and not is_parameter and not is_added:
+        if hasattr(system, name) and not is_parameter and not is_added and name != PARTIAL_SENDS:
             place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         party = declared.get(name)

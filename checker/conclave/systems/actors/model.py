@@ -55,6 +55,7 @@ class ActorSystem(Election):
     delays = Param(0, "ticks that pass in a run while messages are in transit", least=0, unlimited=True)
     last_tick = Param(8, "the last value of now() that the search looks at, as a bound", least=0, most=100_000)
     room = Param(0, "messages on a link at which the search stops, as a bound (0: none)", least=0)
+    partial_sends = None  # type: ignore[assignment]  # only a write to the disk divides the step of an actor
 
     Member = Numbered("members")
     Local = Numbered("states")

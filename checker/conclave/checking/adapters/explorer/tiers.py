@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
@@ -92,7 +93,8 @@ class _Turns:
         request = self._request
         model = request.model
         properties = request.selection.states
-        if clock_of(model) is not None:  # the table skips steps by what their methods read, which the clock is not
+        # The table skips steps by what their methods read, which hidden variables are not.
+        if clock_of(model) is not None or last_sent_variables(model):
             return False
         if not may_interpret_first(model, [p.function for p in properties if not p.is_about_steps]):
             return False

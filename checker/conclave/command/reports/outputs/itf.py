@@ -20,7 +20,7 @@ from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import State
 from conclave.semantics.results.verdict import Run
-from conclave.semantics.traces.shown_variables import clock_names
+from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
@@ -69,7 +69,7 @@ def trace_itf(trace: Trace) -> str:
 
 def _variables(trace: Trace, state: State) -> dict[str, Any]:
     variables = zip(trace.model.variables.items(), state, strict=True)
-    hidden = clock_names(trace.model)
+    hidden = hidden_names(trace.model)
     return {name: itf_value(typ, value) for (name, typ), value in variables if name not in hidden}
 
 

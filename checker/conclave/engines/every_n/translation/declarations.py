@@ -46,6 +46,7 @@ from conclave.language.data.sizes import (
     nested_declarations,
     size_overrides,
 )
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.faults.party_crashes import party_variables
 from conclave.language.model import Model
 from conclave.language.network import Network
@@ -59,6 +60,8 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     name = type(model).__name__
     if "n" not in model.declared_parameters:
         raise UsageError(f"{name} has no parameter n: --engine every-n needs the number of nodes as n = Param(3)")
+    if last_sent_variables(model):
+        raise UsageError("--engine every-n cannot cut a step short: leave out partial_sends, or use another engine")
 
     vocab = Vocabulary(type(model), model.parameters, _node_type(model), counts_messages=counts_messages)
     vocab.persistent_networks = {f"self.{name}" for name, net in model.networks.items() if net.is_monotonic}

@@ -13,6 +13,7 @@ from conclave.language.data.data_types import LiteralType, WideSetType
 from conclave.language.data.domains import Domain, is_same_domain
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf, Type
+from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.clock import clock_of
@@ -39,7 +40,7 @@ def declaration_of(model: Model, name: str) -> Any:
     clock = clock_of(model)
     if clock is not None and name in clock.variables:
         return clock.variables[name].declaration
-    return model.declared_variables.get(name)
+    return model.declared_variables.get(last_sent_variables(model).get(name, name))
 
 
 class Renaming:
