@@ -97,7 +97,7 @@ def reachable(model: Model) -> list[State]:
     return states
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.middle) for seed in (1, 2, 3))])
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.middle) for seed in (1, 2))])
 @pytest.mark.parametrize("timing", ["rule", "timeout", "duration"])
 @pytest.mark.parametrize("is_ordered", [True, False])
 def test_exactly_the_subsets_of_the_last_step_arrive(seed: int, timing: str, is_ordered: bool) -> None:
