@@ -188,7 +188,8 @@ def _callbacks(log: AccessLog) -> Iterator[Call]:
 
 def _possible_rows(access: Access, calls: Sequence[Call]) -> Sequence[tuple[int, ...]]:
     """An index that depends on the state may mean any entry, unless a condition on the way fixes it."""
-    selector, rows = access.place.selector, access.place.rows
+    selector = access.place.selector
+    rows = access.place.rows
     if selector is None:
         return rows
 

@@ -83,7 +83,9 @@ class SymbolicExecution(Evaluator):
 
     def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
         context = self.context
-        outer, path, enabled = context.accesses, context.path, context.enabled
+        outer = context.accesses
+        path = context.path
+        enabled = context.enabled
         context.accesses = []
         try:
             return self._call(function, arguments, keywords, position)
