@@ -45,6 +45,9 @@ USES = [
     "for j in S:\n    if j == K:\n        break\n    when(False)",
     "for j in S:\n    if j == K:\n        break\n    assert self.y",
     "t = ''\nfor j in S:\n    t += 'abcdefg'[j % 7]\nfirst = lambda: t[0]\nself.x = 'abcdefg'.index(first())",
+    "for j in S:\n    if j >= self.y:\n        break\nelse:\n    j = 0\nself.x = j % 7",
+    "for j in S:\n    k = j % 7\n    if j >= self.y:\n        break\nelse:\n    k = 0\nself.x = k",
+    "for j in S:\n    if 7 // (j - K) < 9:\n        break\nself.x = 1",
 ]
 ORDER_FREE = [
     "self.x = int(any(j > K for j in S))",
@@ -71,6 +74,9 @@ ORDER_FREE = [
     "t = ''\nfor j in S:\n    if j == K:\n        t += 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(t)",
     "t = ''\nfor j in S:\n    t += 'abcdefg'[j % 7]\nself.x = len(t)",
     "for j in S:\n    when(word == 'a')\n    if j == K:\n        break\nself.x = 1",
+    "for j in S:\n    if j == self.y:\n        break\nelse:\n    j = 0\nself.x = j % 7",
+    "for j in S:\n    if j >= self.y:\n        k = 1\n        break\nelse:\n    k = self.y\nself.x = k",
+    "for j in S:\n    if j >= self.y:\n        return\nelse:\n    j = 2\nself.x = j",
 ]
 FORMS = ["{{{}}}", "set([{}])", "frozenset([{}])", "{{k for k in [{}]}}", "CONSTANT"]
 

@@ -54,6 +54,7 @@ class _Trials:
     may_return: bool = False
     has_effect: bool = False
     may_fail: bool = False
+    must_fail: bool = False
 
 
 class OrderCheck:
@@ -73,7 +74,7 @@ class OrderCheck:
         self.updates: Counter[str] = Counter()
         """For each accumulator, the number of iterations that change it."""
         self.start = evaluator.context.path, evaluator.context.enabled, dict(frame.names)
-        self.determined: set[str] = set()
+        self.determined = core.assigned(*loop.otherwise)
         """The variables that have the same value whichever iteration breaks."""
 
     @contextmanager
@@ -95,7 +96,7 @@ class OrderCheck:
     def leave(self) -> None:
         """Call this after the loop, where the paths that have left it early come in with their own variables."""
         if not self.has_python_order:
-            self._poison_locals(self.determined.union(core.assigned(*self.loop.otherwise)))
+            self._poison_locals(self.determined)
 
     def _poison_locals(self, spared: Collection[str] = ()) -> None:
         for name in core.assigned(self.loop).difference(self.accumulators, spared):
@@ -108,7 +109,8 @@ class OrderCheck:
         if commute and not self.has_python_order and any(_exits(self.loop.body)):
             trials = self._try_each_first(collection, body)
             commute = self._may_skip_iterations(trials)
-            self.determined = {name for name in core.assigned(self.loop) if self._is_determined(name, trials)}
+            if trials.breaks:
+                self.determined = {name for name in core.assigned(self.loop) if self._is_determined(name, trials)}
 
         if not commute:
             raise self.loop.over.refuse(_ORDER_MATTERS, self.remedy)
@@ -161,6 +163,10 @@ class OrderCheck:
             effects, checks = self.before
             trials.has_effect |= context.effects != effects or self._changes_older_box(footprint)
             trials.may_fail |= len(context.checks) > checks
+            trials.must_fail |= any(
+                check.holds is evaluator.terms.false and check.path is self.start[0]
+                for check in context.checks[checks:]
+            )
         self.frame.names, evaluator.mistakes, evaluator.is_past_exit, evaluator.consumer_changes = saved
 
     def _may_skip_iterations(self, trials: _Trials) -> bool:
@@ -168,7 +174,7 @@ class OrderCheck:
         if self.evaluator.context.path is not self.evaluator.terms.false:
             return True
         is_in_doubt = trials.may_fail and any(map(_may_have_effect, core.walk(*self.loop.body)))
-        return not trials.has_effect and not is_in_doubt
+        return not (trials.has_effect or trials.must_fail or is_in_doubt)
 
     def _is_determined(self, name: str, trials: _Trials) -> bool:
         """Return whether any two iterations that can break in the same state give a variable the same value."""
