@@ -40,6 +40,19 @@ class Split(Election):
     def leader_of(self, i):
         return self.leader[i]
 """
+BALLOTS = """
+from conclave import *
+class Ballots(Election):
+    round = Var(Range(4))
+    owner = Var(Optional(Election.Node))
+    @rule(owner=Optional(Election.Node), by=None)
+    def hand_over(self, owner):
+        within(self.round < 2)
+        self.round += 1
+        self.owner = owner
+    def is_leader(self, i):
+        return self.owner == i
+"""
 
 
 def check(folder: Path, source: str, name: str, version: str, keys: str) -> tuple[int, str]:
@@ -91,3 +104,8 @@ def test_a_later_doubt_is_excused_only_if_it_takes_back_the_recorded_answer(tmp_
         doubted = replace(run.verdict("recovery"), outcome=found).as_unknown(Stop(Cause.HORIZON, "in doubt", since))
         checked = judge(replace(config, expect={"recovery": recorded}), replace(run, verdicts=(doubted,)), options)
         assert checked.as_expected == (recorded is found and since == "0.9.0")
+
+
+def test_a_lack_of_ballots_does_not_excuse_an_invariant_that_has_come_to_hold(tmp_path: Path) -> None:
+    status, output = check(tmp_path, BALLOTS, "uniqueness", "0.8.0", 'expect = { uniqueness = "violated" }')
+    assert status == 1, output

@@ -11,13 +11,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from conclave.language.data.types import OptionalType, RecordType
-from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.regression.suites.compare import verdict_entries
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
 from conclave.regression.suites.weaker_proofs import assumption_entries
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.model_properties import temporal_properties
@@ -127,6 +128,8 @@ def _lack_of_ballots(difference: _Difference) -> str | None:
     verdict = difference.verdict
     if verdict is None or not verdict.is_proof or not verdict.horizon or difference.expected is not Outcome.VIOLATED:
         return None
+    if any(prop.scope is Scope.ALWAYS for prop in select_properties(difference.run.model, [verdict.property]).states):
+        return None  # no invariant is violated for lack of a step
     types = (parameter.type for rule in difference.run.model.rules for parameter in rule.parameters)
     if (
         config.may_predate("0.9.0")
