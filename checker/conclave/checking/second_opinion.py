@@ -4,7 +4,6 @@ That is a recovery which every loss of the leader excuses, and a property which 
 """
 
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
@@ -30,14 +29,21 @@ def with_second_opinion(request: Request, result: Run, explore: Callable[[Reques
     if not proofs or is_every_n or result.interrupted or not Traits.of(model).has_editable_rules:
         return result
 
-    with suppress(GaveUp, MemoryError, ModelFault, ModelMistake), time_limit(request.deadline):
-        names = [v.property for v in proofs if v.horizon or (v.property == _RECOVERY and _may_be_excused(model))]
-        if names:
+    try:
+        with time_limit(request.deadline):
+            names = [v.property for v in proofs if v.horizon or (v.property == _RECOVERY and _may_be_excused(model))]
+            if not names:
+                return result
             search = Request(model, request.name, names, request.memory, request.deadline, request.threads)
             found = explore(replace(search, max_states=_MAX_STATES))
-            verdicts = (_revised(v, found.verdict(v.property)) if v.property in names else v for v in result.verdicts)
-            return replace(result, verdicts=tuple(verdicts), interrupted=found.interrupted)
-    return result
+    except (GaveUp, MemoryError):
+        return replace(result, is_cut_short=True)
+    except (ModelFault, ModelMistake):
+        return result
+
+    verdicts = tuple(_revised(v, found.verdict(v.property)) if v.property in names else v for v in result.verdicts)
+    is_cut_short = result.is_cut_short or found.lacked_resources
+    return replace(result, verdicts=verdicts, interrupted=found.interrupted, is_cut_short=is_cut_short)
 
 
 def _revised(proof: Verdict, explored: Verdict) -> Verdict:
