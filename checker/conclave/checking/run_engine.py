@@ -53,15 +53,22 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
     if is_timed(request.model):
         result = _account_for_timing(request, result)
-    if name == AUTO and asks_about_rivals(request):
-        from conclave.checking.timing.rivals import check_with_rivals
-
-        result = call_on_large_stack(partial(check_with_rivals, request, result, dispatch))
+    if name == AUTO:
+        result = with_rivals(request, result)
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
     result = with_knowledge(with_timing_notes(request, result), compiled)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
+
+
+def with_rivals(request: Request, result: Run) -> Run:
+    """Let candidates compete. A command that has the explorer stand in for the default engine calls this, too."""
+    if not asks_about_rivals(request):
+        return result
+    from conclave.checking.timing.rivals import check_with_rivals
+
+    return call_on_large_stack(partial(check_with_rivals, request, result, dispatch))
 
 
 def _check_up_to_horizon(request: Request, name: str, scouts: Scouts) -> Run:

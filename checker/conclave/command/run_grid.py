@@ -25,7 +25,7 @@ from conclave.regression.suites.engine_keys import OPTIONS
 from conclave.regression.suites.grid import Cell, Grid
 from conclave.regression.suites.result_cache import check_changed
 from conclave.semantics.requests.memory_limit import default_memory, parse_memory
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome
 
 _ABOUT_ONE_RUN = ("all", "diagram", "debug", "save", "show", "hide")
@@ -76,7 +76,8 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
     memory = 0 if cluster else default_memory()  # each machine of a cluster uses most of its own
     if args.memory:
         memory = parse_memory(args.memory)
-    shared = SuiteOptions(memory, tuple(args.property) or violated_by_mistake(model), cluster=cluster)
+    properties = tuple(args.property) or violated_by_mistake(model)
+    shared = SuiteOptions(memory, properties, cluster=cluster, tries_rivals=args.engine in (None, AUTO))
 
     load_kernels(quiet=args.json)
     with ProgressCounter(len(configurations)) as counter:

@@ -1,8 +1,10 @@
 """The default check of a synchronous model lets candidates compete, unless the user has chosen the timing."""
 
+import re
+
 import pytest
 
-from conclave import Param, check
+from conclave import Param, check, explore
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.command.main import main
 from conclave.models.raft import Raft
@@ -51,3 +53,19 @@ def test_the_commands_agree_and_a_suite_keeps_its_meaning(tmp_path, monkeypatch)
     assert main(["replay", "run.json"]) == 1
     assert main(["diff", "raft", "twice.py", "n=3"]) == 1
     assert main(["check", "twice.toml"]) == 0
+
+
+@pytest.mark.middle
+def test_each_cell_of_a_grid_has_rivals_whatever_is_cached(capsys):
+    command = ["run", "raft", "n=2", "quorum=1..2", "--property", "uniqueness"]
+    assert main([*command, "--engine", "explorer"]) == 0
+    for _ in range(2):
+        assert main(command) == 1
+        assert "1 of 2 cells hold" in capsys.readouterr().out
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(("timing", "outcome"), [({}, "violated"), ({"early_timeouts": 0}, "holds")])
+def test_the_page_has_the_verdict_of_run(timing, outcome):
+    page = explore(Raft, n=2, quorum=1, properties="uniqueness", **timing)
+    assert re.findall(r'"uniqueness", ?"outcome": ?"(\w+)"', page.scripts[0]) == [outcome]

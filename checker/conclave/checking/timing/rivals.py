@@ -54,7 +54,8 @@ def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
     else:
         note = f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
     verdicts = tuple(found.violated.get(verdict.property, verdict) for verdict in result.verdicts)
-    return replace(result, verdicts=verdicts, notes=(*result.notes, note))
+    is_cut_short = result.is_cut_short or not (found.holds or found.violated)
+    return replace(result, verdicts=verdicts, notes=(*result.notes, note), is_cut_short=is_cut_short)
 
 
 def _search(request: Request, check: Check) -> Run:

@@ -38,6 +38,7 @@ from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.rivals import rival_timing
 from conclave.regression.comparing.correspondence import scheduling
 from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference
 from conclave.regression.comparing.mutants import Mutant
@@ -306,6 +307,8 @@ def _classify(
         caveats.append(left_out)
     if other_results:
         return MutantResult(mutant, status, *other_results[0])
+    if all(rival_timing(_bound(original, base.configuration)) for base in baselines):
+        caveats.append("without competing candidates")
     return MutantResult(mutant, MutantStatus.EQUIVALENT, caveats=tuple(sorted(set(filter(None, caveats)))))
 
 
@@ -350,8 +353,12 @@ def _check(model: type[Model], configuration: Configuration, deadline: Deadline)
     return result
 
 
+def _bound(model: type[Model], configuration: Configuration) -> Model:
+    return instantiate(model, parameters_from_table(model, configuration.parameters))
+
+
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
-    bound = fit_sizes(instantiate(model, parameters_from_table(model, configuration.parameters)))
+    bound = fit_sizes(_bound(model, configuration))
     deadline = deadline or Deadline()
     return Request(
         bound,

@@ -53,6 +53,7 @@ class SuiteOptions:
     engines: the engines that cross-check the explorer.
     seconds: their time limit per configuration.
     cluster: the address of a Ray cluster to run on, or "" for this machine.
+    tries_rivals: whether to add competing candidates, as ``conclave run`` does.
     """
 
     memory: int
@@ -62,6 +63,7 @@ class SuiteOptions:
     seconds: float = 0.0
     cluster: str = ""
     is_recording: bool = False
+    tries_rivals: bool = False
 
 
 def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
@@ -83,7 +85,7 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             },
             has_company=configuration.engine == EXPLORER or options.threads == 1,
             is_bounded=bool(configuration.bounded),
-            tries_rivals=False,
+            tries_rivals=options.tries_rivals,
         )
 
         result, remarks = _run(request, configuration, options.is_recording)

@@ -21,6 +21,7 @@ from conclave.command.reports.flow import live_leaders, partition_variables
 from conclave.command.reports.text import trace_text
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.model import InitialKind, Model, State
+from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
@@ -108,6 +109,8 @@ class StepSimulator:
     def trace_json(self, trace: Trace | None) -> dict[str, Any]:
         """Return the arguments with which ``trace`` rebuilds a trace; nothing if the page lacks its states."""
         if trace is None or is_lifted(trace.model) or trace.initial not in self.initial:
+            return {}
+        if present_timing(trace.model) != present_timing(self.model):
             return {}
         return {"initial": self.initial.index(trace.initial), "steps": normalized_step_names(self.model, trace)}
 
