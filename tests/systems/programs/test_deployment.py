@@ -10,6 +10,7 @@ import pytest
 
 from conclave import check, check_faults
 from conclave.systems.programs import departures
+from conclave.systems.programs.servers.mentions import ZONE, mentions_in
 from tests.random_cases import middle
 from tests.systems.programs.one_process import Cases, functions
 from tests.systems.programs.test_programs import write_program
@@ -156,6 +157,40 @@ def test_a_call_to_the_wrong_node_is_named_or_refused(tmp_path):
     assert outcome(checked(tmp_path, main, machines="several")) == "violated"
 
 
+BEAT = """
+self.sock = socket.socket(type=socket.SOCK_DGRAM)
+self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+self.sock.bind(("" if self.me else {source!r}, 7000 + self.me))
+self.sock.settimeout(2)
+try:
+    if self.me:
+        return self.sock.recv(1)
+    self.leader = 0
+    time.sleep(1)
+    self.sock.sendto(b"x", ({target!r}, 7001))
+except OSError:
+    self.leader = self.me
+"""
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("source", "target"), [*product(["127.0.0.1"], ["standby.example", "192.0.2.1", "<broadcast>"]), ("", "0.0.0.0")]
+)
+def test_a_local_datagram_stays_on_its_machine(tmp_path, source, target):
+    """RFC 1122, 3.2.1.3."""
+    main = BEAT.format(source=source, target=target)
+    assert outcome(checked(tmp_path, main, machines="several")) == "violated"
+    together = checked(tmp_path, main)
+    assert outcome(together) == "holds" and assumes(together, departures.ONE_MACHINE)
+
+
+@pytest.mark.middle
+def test_a_verdict_for_one_machine_says_that_files_are_private(tmp_path):
+    main = "open('/tmp/lock', 'x').close(); time.sleep(1)"
+    assert assumes(checked(tmp_path, main, claims=(), machines="one"), departures.ONE_MACHINE)
+
+
 OWNER = """
 time.sleep(self.me)
 {before}
@@ -172,6 +207,7 @@ NAMES = [
     "platform.system() + platform.node()",
     "platform.uname().node",
     "uuid.getnode()",
+    "__import__('concurrent.futures').futures.ThreadPoolExecutor().submit(socket.getfqdn).result()",
 ]
 
 
@@ -302,3 +338,25 @@ def test_each_use_of_ipv6_is_named(tmp_path):
     for number, (family, _, host) in enumerate(uses, 1):
         cases.outcomes(number)
         assert (departures.ONE_FAMILY in cases.world.assumptions) == (family == "AF_INET6" or ":" in host)
+
+
+@pytest.mark.middle
+def test_a_lookup_that_may_choose_ipv6_is_named(tmp_path):
+    uses = [*product(["localhost", None, "127.0.0.1"], ["AF_UNSPEC", "AF_INET"], ["SOCK_STREAM", "SOCK_DGRAM"])]
+    calls = [f"socket.getaddrinfo({host!r}, 70, socket.{family}, socket.{kind})" for host, family, kind in uses]
+    tries_all = "socket.create_connection(('localhost', 70))"
+    cases = Cases(tmp_path, f"import socket\n{functions([*calls, tries_all])}")
+    named = [host != "127.0.0.1" and family == "AF_UNSPEC" for host, family, _ in uses]
+    for number, is_named in enumerate([*named, False], 1):
+        cases.outcomes(number)
+        assert (departures.ONE_FAMILY in cases.world.assumptions) == is_named, number
+
+
+@pytest.mark.parametrize("name", ["timezone", "altzone", "daylight", "tzname", "sleep"])
+@pytest.mark.parametrize(
+    "source", ["import os, time as t\nt.{}", "import time as _time\n_time.{}", "from time import (\n time,\n {},\n)"]
+)
+def test_a_constant_of_the_zone_is_noticed_under_any_import(tmp_path, source, name):
+    file = tmp_path / "program.py"
+    file.write_text(source.format(name) + "\nimport datetime\ndatetime.timezone.utc")
+    assert (ZONE in mentions_in(str(file))) == (name != "sleep")

@@ -23,6 +23,7 @@ PLACED = "depends on the machine of a node"
 _HOSTS = 254
 """The addresses of a network without that of its broadcast. All are in 198.18.0.0/15, which is reserved for tests."""
 _WRAPPERS = ("getfqdn", "node", "uname")
+_EXECUTOR = "concurrent.futures.thread"
 _names = {f"198.18.0.{node + 1}": f"node{node}" for node in range(_HOSTS)}
 _addresses = {name: address for address, name in _names.items()}
 
@@ -70,7 +71,8 @@ def host_name() -> str:
         module = frame.f_globals.get("__name__", "")
         is_wrapper = is_stdlib(module) and frame.f_code.co_name in _WRAPPERS
         if not is_wrapper and not module.startswith("conclave.systems."):
-            if not is_stdlib(module) and not machine.is_quiet:
+            is_asked = not is_stdlib(module) or module == _EXECUTOR
+            if is_asked and not machine.is_quiet:
                 note_identity(machine)
             break
     return own_host(machine)

@@ -140,7 +140,7 @@ class Network:
         if port == 0:
             raise os_error(errno.EINVAL)
         require_permission(endpoint, host)
-        self.ports.require_route(endpoint, host)
+        self.ports.require_route(endpoint, host, port)
         if len(data) > _MAX_DATAGRAM:
             raise os_error(errno.EMSGSIZE)
         if endpoint.error:
@@ -154,7 +154,7 @@ class Network:
         # The error for a closed port goes to any socket with this address that is connected to it.
         connected = [one for one in self.ports.bound if (one.address, one.remote) == (endpoint.address, (host, port))]
         is_connected = bool(connected) and not is_broadcast(host) and not is_multicast(host)
-        members = self.ports.owners("udp", host, port)
+        members = [member for member in self.ports.owners("udp", host, port) if self.ports.can_reach(endpoint, member)]
         if is_multicast(host) and not endpoint.option(_socket.IP_MULTICAST_LOOP, _socket.IPPROTO_IP, 1):
             members = [member for member in members if member != me]
         if is_connected and self._is_nobody_there(members):
@@ -216,7 +216,7 @@ class Network:
         """
         self.machine.world.use("tcp")
         self.machine.world.features.add(CONNECTS)
-        self.ports.require_route(endpoint, host)
+        self.ports.require_route(endpoint, host, port)
         endpoint.is_connecting = True
         endpoint.is_dead = False
         host = LOOPBACK if host == ANY_HOST else host

@@ -184,11 +184,16 @@ class Ports:
             machine.world.assumptions.add(departures.FOUND_BY_PORT)
         return owners
 
-    def require_route(self, endpoint: Endpoint, target: str) -> None:
+    def can_reach(self, endpoint: Endpoint, member: int) -> bool:
         """Nothing leaves a machine with an address of loopback as its source."""
-        machine = self._machine
-        is_local = endpoint.address is not None and is_loopback(endpoint.address[0])
-        if is_local and node_named(machine, target) not in (None, machine.process.me) and not can_meet_locally(machine):
+        return not _is_local(endpoint) or self._may_have(member, LOOPBACK)
+
+    def require_route(self, endpoint: Endpoint, target: str, port: int) -> None:
+        if not _is_local(endpoint) or not _is_unicast(target) or is_loopback(target):
+            return
+        node = node_named(self._machine, target)
+        members = self.owners(endpoint.protocol, target, port) if node is None else [node]
+        if not all(self.can_reach(endpoint, member) for member in members):
             raise os_error(errno.EINVAL)
 
     def source_host(self, endpoint: Endpoint, target: str) -> str:
@@ -209,6 +214,10 @@ class Ports:
 
 def port_of(endpoint: Endpoint) -> int:
     return 0 if endpoint.address is None else endpoint.address[1]
+
+
+def _is_local(endpoint: Endpoint) -> bool:
+    return endpoint.address is not None and is_loopback(endpoint.address[0])
 
 
 def _is_unicast(host: str) -> bool:

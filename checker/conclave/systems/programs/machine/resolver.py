@@ -6,12 +6,13 @@ import _socket
 import operator
 import os
 import re
+import sys
 from typing import Any
 
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
 from conclave.systems.programs.machine.hosts import host_name, named, numeric
-from conclave.systems.programs.machine.scheduler import Machine, refuse
+from conclave.systems.programs.machine.scheduler import Machine, is_own_code, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
@@ -86,6 +87,10 @@ def _not_found() -> OSError:
 def _getaddrinfo(host: Any, port: Any, family: int = 0, type: int = 0, proto: int = 0, flags: int = 0) -> list[Any]:
     if host is None and port is None:
         raise _not_found()
+    # These may have ::1 first. For TCP, a library tries all addresses; the caller of ``socket.getaddrinfo`` may not.
+    has_both_families = family == _socket.AF_UNSPEC and host in (None, "localhost", b"localhost")
+    if has_both_families and (type == _socket.SOCK_DGRAM or is_own_code(sys._getframe(1).f_back)):
+        _assume(departures.ONE_FAMILY)
     if host is None:
         host = "" if flags & _socket.AI_PASSIVE else LOOPBACK
     found = host_of(host)

@@ -9,7 +9,8 @@ STATISTIC = "names the statistic "
 """Features of the world. The last is followed by the name of a field of Redis's ``INFO``."""
 
 _CREATION_TIME = re.compile(rb"creationTimestamp|creation_timestamp")
-_ZONE = re.compile(rb"\b(time\.|from time import .*)(timezone|altzone|daylight|tzname)\b")
+_TIME_ALIAS = re.compile(rb"\bimport .*\btime as (\w+)")
+_ZONE = rb"\b((%b)\.|from time import (\([^)]*|.*))(timezone|altzone|daylight|tzname)\b"
 _STATISTIC = re.compile(
     rb"""(?:\[|get\()["'](run_id|process_id|server_time_usec|\w+_clients|expired_keys|db\d+"""
     rb"""|(?:uptime_in|used_memory|used_cpu|master_repl|rdb|keyspace|total_co|instantaneous)\w*)["']"""
@@ -22,6 +23,7 @@ def mentions_in(file: str) -> list[str]:
     features = [STATISTIC + name.decode() for name in _STATISTIC.findall(source)] if b"info" in source.lower() else []
     if _CREATION_TIME.search(source):
         features.append(CREATION_TIME)
-    if _ZONE.search(source):
+    names_of_time = b"|".join([b"time", *_TIME_ALIAS.findall(source)])
+    if re.search(_ZONE % names_of_time, source):
         features.append(ZONE)
     return features
