@@ -23,6 +23,7 @@ from conclave.checking.questions import default_timing
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.rivals import rival_timing
 from conclave.regression.faults import faults
 from conclave.regression.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.regression.faults.job import RECORD, Question, Report, RowCheck, import_engines
@@ -360,6 +361,9 @@ class FaultSchedule:
         for outcome, words in ((Outcome.HOLDS, "no violation"), (Outcome.UNKNOWN, "not decided")):
             if names := [trial.awaited[0].fault.name for trial in again if trial.row.outcome is outcome]:
                 yield f"{words} with the faults of timing that conclave run adds: {', '.join(names)}"
+        for name, value in rival_timing(self._model).items():
+            setting = f"{name}={self._model.declared_parameters[name].show(value)}"
+            yield f"conclave run also lets candidates compete; for that in every row, add {setting}"
 
     def _notes(self, rows: list[FaultRow]) -> list[str]:
         notes = list(self._notes_on_timing())
