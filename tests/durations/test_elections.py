@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import pytest
 
 from conclave import check
 from tests.durations.event_queue import Simulation
+from tests.generation.examples import batches
 from tests.random_cases import large, middle
 
 FOLDER = Path(__file__).parent / "elections"
@@ -19,10 +21,10 @@ ROWS = [
     large("raft", "crashes=1 least=10 most=20", "✓✓✓"),
     large("raft", "crashes=1 latency=1", "✓✓✓"),
     large("raft", "crashes=1 stale=true", "✓✓✓"),
-    middle("raft", "crashes=1 stale=true bug=restart_on_refusal", "✓✗✗"),
+    large("raft", "crashes=1 stale=true bug=restart_on_refusal", "✓✗✗"),
     large("raft", "crashes=1 bug=no_restart", "✓✓✗"),
     middle("raft", "crashes=1 bug=candidate_stops", "✓✗✗"),
-    middle("raft", "bug=votes_twice", "✗✓✓"),
+    large("raft", "bug=votes_twice", "✗✓✓"),
     middle("raft", "bug=old_votes", "✗✓✓"),
     large("raft", "period=3", "✓✓✗"),
     middle("raft", "most=3", "✓✗✗"),
@@ -90,3 +92,31 @@ def test_the_reference_agrees_with_lamport(variant: str, sign: str) -> None:
     punctual = type(simulation.model).punctual
     worlds = simulation.graph(100_000).states
     assert all(simulation.program.evaluate(punctual, world.values) for world in worlds) == (sign == "✓")
+
+
+def terminates(source: str, **parameters: Any) -> bool:
+    graph = Simulation(source, **parameters).graph(100_000)
+    return graph.eventually(graph.where(lambda world: "leading" in world.values[0]))
+
+
+@pytest.mark.soundness
+@batches(2, middle=10, full=60)
+def test_random_durations_help_where_the_reference_says(seeds: range) -> None:
+    path = FOLDER / "contention.py"
+    source = path.read_text()
+    helped = 0
+    for rng in map(Random, seeds):
+        latency = rng.randint(0, 2)
+        silence = rng.randint(1, 3)
+        parameters = {
+            "latency": latency,
+            "silence": silence,
+            "least": silence + rng.choice([1, 1, 0]),
+            "spread": latency + rng.choice([1, 2, 0]),
+            "defers": rng.random() < 0.7,
+        }
+        holds = terminates(source, **parameters)
+        run = check(path, properties="termination", engine="explorer", resolution=1, **parameters)
+        assert run.verdict("termination").outcome.sign == ("✓" if holds else "✗"), parameters
+        helped += holds and not terminates(source.replace("random=True", "random=False"), **parameters)
+    assert helped
