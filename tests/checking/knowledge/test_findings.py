@@ -159,6 +159,45 @@ def test_a_duration_reads(node, is_named):
     assert found_in(source) == ({"reads flag in expire": {line_of(source, "lambda m")}} if is_named else {})
 
 
+KEYED = """
+from conclave import *
+
+class Keyed(Election):
+    n = Param(3)
+    store = Party("store")
+    flag = Map({keys}, bool)
+    kept = Map(store, Map(Election.Node, bool))
+
+    @rule(i=Election.Node, j=Election.Node)
+    def claim(self, i, j):
+        when(not self.flag[{read}] and not self.kept[self.store][j])
+        self.flag[{written}] = self.kept[self.store][j] = True
+        restart_timer(self.expire, self.store)
+
+    @timeout(s=store, after=2)
+    def expire(self, s):
+        self.kept[s][0] = False
+
+    def is_leader(self, i):
+        return self.flag[i]
+"""
+OF_N = ["Range(n)", "Range(lambda m: m.n)"]
+
+
+@pytest.mark.parametrize("keys", [*OF_N, "Range(3)", "Range(n + 1)", "Optional(Election.Node)"])
+def test_an_entry_is_a_nodes_own_however_the_keys_are_declared(keys):
+    assert found_in(KEYED.format(keys=keys, read="j", written="i")).keys() == {"reads flag in claim"}
+
+
+@pytest.mark.parametrize("keys", OF_N)
+def test_a_range_of_n_means_the_nodes_whoever_writes(keys):
+    assert found_in(KEYED.format(keys=keys, read="i", written="j")).keys() == {"writes flag in claim"}
+
+
+def test_what_a_party_has_belongs_to_no_node():
+    assert not found_in(KEYED.format(keys="Election.Node", read="i", written="i"))
+
+
 PEEKS = """
 from conclave import *
 

@@ -78,15 +78,19 @@ class _Variables:
     def __init__(self, compiled: CompiledSteps) -> None:
         self._compiled = compiled
         self.names = [cell.variable for cell in compiled.cells]
-        self.owners = owners_of(compiled.model, compiled.cells)
         self.networks = compiled.model.networks.keys()
         self.of_links = {*self.networks, *(LINK_STATE if isinstance(compiled.model, Partitions) else ())}
 
         self.new_values: dict[str, list[Expr]] = {}
         """A variable without any is a constant, even if it differs between initial states."""
+        writers: defaultdict[int, set[Plain]] = defaultdict(set)
+        parties = compiled.model.party_type or ()
         for step in compiled.steps:
             for cell, value in _changes(step):
                 self.new_values.setdefault(self.names[cell], []).append(value)
+                if step.actor is not None and step.rule.is_node_step and step.actor.value not in parties:
+                    writers[cell].add(step.actor.value)
+        self.owners = owners_of(compiled.model, compiled.cells, writers)
 
     @cached_property
     def influential(self) -> set[str]:
