@@ -22,6 +22,20 @@ class Synchronous(Raft):
     early_timeouts = Param(0)
 
 
+class Asserts(Raft):
+    def lead(self, i):
+        assert not any(self.is_leader(j) and self.term[j] == self.term[i] for j in self.Node)
+        super().lead(i)
+
+
+@pytest.mark.parametrize("name", ["uniqueness", "no model error"])
+def test_an_assertion_has_to_hold_among_rivals(name):
+    assert check(Asserts, n=2, quorum=1, early_timeouts=0, properties=name).holds
+    run = check(Asserts, n=2, quorum=1, properties=name)
+    assert not run.holds
+    assert "early_timeout" in [step.rule.name for step in run.verdict("no model error").trace]
+
+
 def test_the_counterexample_has_rivals_and_the_states_stay():
     run = check(Raft, n=2, quorum=1, properties="uniqueness")
     stated = check(Raft, n=2, quorum=1, early_timeouts=0, properties="uniqueness")

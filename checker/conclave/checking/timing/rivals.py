@@ -11,12 +11,12 @@ from conclave.base.errors import UsageError
 from conclave.checking.timing.more_early_timeouts import GRACE_SECONDS, SAMPLED_RUNS, SEARCH_SHARE, Check
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.model import Model
-from conclave.language.properties import Scope
+from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
-from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
@@ -25,6 +25,7 @@ _MAX_STATES = 500_000
 def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
     model = request.model
     invariants = {prop.name for prop in request.selection.states if prop.scope is Scope.ALWAYS and not prop.is_witness}
+    invariants.add(NO_MODEL_ERROR.name)
     names = [verdict.property for verdict in result.verdicts if verdict.is_proof and verdict.property in invariants]
     if not names:
         return result
@@ -44,8 +45,10 @@ def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
         result = replace(result, interrupted=isinstance(problem, Interrupted))
         return withheld(result, Stop(problem.cause, reason), lambda verdict: verdict.property in names)
 
-    if found.violated:
-        note = f"{competing} violate {join_with_and(found.violated)}; {_timing(model)} stops checking such runs"
+    failures = _failures(found)
+    if failures:
+        effect = f"violate {join_with_and(found.violated)}" if found.violated else "lead to the model error"
+        note = f"{competing} {effect}; {_timing(model)} stops checking such runs"
     elif found.holds:
         note = f"with {competing}, the invariants hold too"
         note += ", up to the horizon" if any(verdict.horizon for verdict in found.verdicts) else ""
@@ -53,9 +56,9 @@ def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
         note = f"{competing} are not covered: they lead to a model error, which that parameter shows"
     else:
         note = f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
-    verdicts = tuple(found.violated.get(verdict.property, verdict) for verdict in result.verdicts)
-    is_cut_short = result.is_cut_short or not (found.holds or found.violated)
-    return replace(result, verdicts=verdicts, notes=(*result.notes, note), is_cut_short=is_cut_short)
+    verdicts = {verdict.property: verdict for verdict in result.verdicts} | failures
+    is_cut_short = result.is_cut_short or not (found.holds or failures)
+    return replace(result, verdicts=tuple(verdicts.values()), notes=(*result.notes, note), is_cut_short=is_cut_short)
 
 
 def _search(request: Request, check: Check) -> Run:
@@ -63,7 +66,7 @@ def _search(request: Request, check: Check) -> Run:
     remaining = request.deadline.remaining
     with suppress(OutOfTime):
         found = _ask(request, EXPLORER, None if remaining is None else SEARCH_SHARE * remaining, check)
-        if found.holds or found.violated:
+        if found.holds or _failures(found):
             return found
 
     remaining = request.deadline.remaining
@@ -76,11 +79,17 @@ def _ask(request: Request, engine: str, seconds: float | None, check: Check) -> 
     deadline.check_time()
     with time_limit(deadline):
         found = check(replace(request, deadline=deadline), engine)
-    if not found.violated:
+    if not _failures(found):
         deadline.check_time()
         if found.interrupted:
             raise Interrupted("interrupted")
     return found
+
+
+def _failures(result: Run) -> dict[str, Verdict]:
+    """A failed assertion counts. An overflow does not, since the sizes were chosen for synchronous runs."""
+    errors = (verdict for verdict in result.verdicts if verdict.outcome is Outcome.MODEL_ERROR)
+    return result.violated | {verdict.property: verdict for verdict in errors if verdict.overflow is None}
 
 
 def _has_error(result: Run) -> bool:

@@ -18,6 +18,7 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
+from conclave.checking.questions import asks_about_rivals
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.checking.verdicts.unknown import all_unknown
@@ -35,7 +36,7 @@ from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
 from conclave.semantics.results.outage import Outage
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import format_length
 
 Renderer = Callable[[Run], Any]
@@ -241,6 +242,8 @@ class RowCheck:
     def _row_so_far(self) -> FaultRow:
         self._has_news = False
         result = all_unknown(self._request, self._engine, _UNFINISHED, self._partial_results)
+        if asks_about_rivals(self._request):  # competing candidates come last
+            result = withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof)
         verdicts = tuple(_provisional(v) if v.is_final else self._found.get(v.property, v) for v in result.verdicts)
         model = next((v.trace.model for v in self._found.values() if v.trace is not None), result.model)
         if self._engine != SIMULATE:  # a search may have bound the model again, with other sizes
