@@ -81,6 +81,13 @@ def test_a_numeric_has_the_digits_of_postgresql(client, monkeypatch, form):
     assert in_model(statements) == [client.ask(sql) for sql in statements]
 
 
+@pytest.mark.parametrize("kind", ["float4", "float8"])
+def test_a_float_has_an_exponent_where_it_has_one_in_postgresql(client, kind):
+    numbers = product(["1", "-1.25"], [-5, -4, 0, 5, 6, 9, 14, 15, 16])
+    statements = [f"SELECT '{digits}e{exponent}'::{kind}::text" for digits, exponent in numbers]
+    assert in_model(statements) == [client.ask(sql) for sql in statements]
+
+
 def without_regard_to_types(random):
     def expand(part):
         return random.choice(OPERATIONS.split(";")) if random.random() < 0.3 else part[0]

@@ -52,6 +52,7 @@ INCOMPARABLE = ("json", "jsonb", "inet", "text[]", "regtype", "void")
 """The model only stores and returns values of these types."""
 INTEGERS = {"int2": 16, "int4": 32, "int8": 64}
 NUMBERS = (*INTEGERS, "numeric", "float4", "float8")
+_EXPONENT_FROM = {"float4": 1e6, "float8": 1e15}
 TIMESTAMPS = ("timestamp", "timestamptz")
 TEXTS = ("bpchar", "varchar", "name", "text")
 """In each of these groups, a type is converted to the later ones implicitly."""
@@ -250,6 +251,9 @@ def to_text(clock: Clock, value: Any, kind: str) -> str:
         return "ft"[value]
     if kind == "float4":
         value = next(short for digits in range(9) if _single(short := float(f"{value:.{digits}e}")) == value)
+    if kind in _EXPONENT_FROM and _EXPONENT_FROM[kind] <= abs(value) < math.inf:
+        mantissa, exponent = f"{Decimal(repr(float(value))).normalize():e}".split("e")
+        return f"{mantissa}e{int(exponent):+03}"
     if kind in ("float4", "float8") or (kind == "numeric" and type(value) is float):
         return repr(float(value)).removesuffix(".0")
     if kind == "interval":
