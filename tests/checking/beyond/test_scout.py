@@ -85,7 +85,7 @@ def test_the_counted_copy_is_not_searched_again(tmp_path, monkeypatch):
     model = draft(tmp_path, DUEL, appoints="True")
 
     _, notes = summary(model, ["termination"], may_scout=True)
-    assert notes[-1].startswith("termination: proved beyond the horizon")
+    assert any(note.startswith("termination: proved beyond the horizon") for note in notes)
     assert here == []
 
 

@@ -118,6 +118,10 @@ class FinishesClose(Finishes):
         return 0 <= self.mine - self.theirs <= 2
 
 
+class FinishesWithRoom(FinishesClose):
+    Term = Counter(spread=4)
+
+
 class FinishesBeyondABound(FinishesWithAnInt):
     def note(self):
         within(self.tries < 2)
@@ -134,7 +138,7 @@ class FinishesBeforeABound(Finishes):
     ("family", "engine", "has_horizon"),
     [
         (FinishesWithAnInt, "induction", False),
-        (FinishesClose, "induction", True),
+        (FinishesWithRoom, "induction", True),
         (FinishesBeyondABound, "every-n", False),
         (FinishesBeforeABound, "every-n", True),
     ],
@@ -145,8 +149,8 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     assert check_certificate(verdict.certificate)[1].accepted
 
 
-class FinishesWithRoom(FinishesClose):
-    Term = Counter(spread=4)
+def test_a_proof_is_withheld_if_the_only_run_ends_at_the_horizon(tmp_path: Path) -> None:
+    assert decide(FinishesClose(), "goal", "induction", tmp_path / "proof.smt2").outcome is Outcome.UNKNOWN
 
 
 @pytest.mark.middle

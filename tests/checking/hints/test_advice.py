@@ -143,13 +143,6 @@ COUNTS = """
         self.leads[0] = True
         self.leads[1] = self.turns > 5
 """
-CLAIRVOYANT = """
-    claims = ("uniqueness",)
-    @rule(i=Node)
-    def take(self, i):
-        when(not self.leads[i] and self.alive[1 - i])
-        self.leads[i] = True
-"""
 CASES = {
     "not meant to recover": Case(RESTLESS, r"write (claims = all_but\(.*?\))", r"\1  #", "claims =", ("recovery",)),
     "takes turns": Case(RESTLESS, r"let (takes_turns)\(\) return (\w+)", r"def \1(self): return \2", "", ("recovery",)),
@@ -169,7 +162,6 @@ CASES = {
     "timeout": Case(FLOODS, r"write (@timeout) in place of @rule", r"\1", "@rule"),
     "bound on a link": Case(FLOODS, r"write (within\(.*? < 2\))", r"\1; self.net.send", "self.net.send"),
     "bound on a number": Case(COUNTS, r"begin turn with (within\(.*?\))", r"\1; self.turns += 1", "self.turns += 1"),
-    "suspects": Case(CLAIRVOYANT, r"know: write (.*)", r"\1", "self.alive[1 - i]"),
 }
 
 

@@ -7,7 +7,7 @@ elected. A rule has two instances; each is disabled, or leads to one of two phas
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import combinations
 from pathlib import Path
 from random import Random
@@ -61,6 +61,18 @@ class TableElection:
     electable: tuple[bool, ...]
     rules: tuple[TableRule, ...]
     crashes: int
+
+    def stuck_beyond_the_horizon(self) -> TableElection:
+        """Return the election in which each step beyond the bound leads to a last phase without a leader."""
+        last = len(self.leaders)
+
+        def extended(rule: TableRule) -> TableRule:
+            phases = [tuple(tuple(last if t == BEYOND else t for t in coins) for coins in row) for row in rule.targets]
+            return replace(rule, targets=(*phases, ((DISABLED, DISABLED),) * len(phases[0])))
+
+        return TableElection(
+            (*self.leaders, -1), (*self.electable, True), tuple(map(extended, self.rules)), self.crashes
+        )
 
     def source(self) -> str:
         lines = [

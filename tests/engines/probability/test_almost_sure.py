@@ -116,6 +116,13 @@ def outcomes_of(
     return {verdict.property: verdict.outcome for verdict in result.verdicts if verdict.is_almost_sure}
 
 
+def is_decided_unless_cut_off(election: TableElection, name: str, outcome: Outcome) -> bool:
+    """An unknown is right only if what lies beyond the horizon can violate the property."""
+    if outcome is Outcome.UNKNOWN:
+        return fails_by_enumeration(election.stuck_beyond_the_horizon(), name)
+    return outcome is not Outcome.MODEL_ERROR
+
+
 @pytest.mark.soundness
 @batches(8, middle=60, full=240)
 def test_random_elections_against_enumeration(seeds: range, tmp_path: Path) -> None:
@@ -123,7 +130,8 @@ def test_random_elections_against_enumeration(seeds: range, tmp_path: Path) -> N
         outcomes = outcomes_of(election, tmp_path)
         assert outcomes.keys() == {"termination", "recovery"}
         for name, outcome in outcomes.items():
-            assert outcome is (Outcome.VIOLATED if fails_by_enumeration(election, name) else Outcome.HOLDS), name
+            assert (outcome is Outcome.VIOLATED) == fails_by_enumeration(election, name), name
+            assert is_decided_unless_cut_off(election, name, outcome), name
 
     map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 
@@ -134,7 +142,8 @@ def test_random_elections_against_storm(seeds: range, tmp_path: Path) -> None:
 
     def compare(election: TableElection) -> None:
         for name, outcome in outcomes_of(election, tmp_path).items():
-            assert outcome is (Outcome.VIOLATED if fails_by_storm(election, name, tmp_path) else Outcome.HOLDS), name
+            assert (outcome is Outcome.VIOLATED) == fails_by_storm(election, name, tmp_path), name
+            assert is_decided_unless_cut_off(election, name, outcome), name
 
     map_examples(compare, elections(), seeds=tricky_seeds(seeds))
 

@@ -13,14 +13,15 @@ from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 pytestmark = pytest.mark.quick
 
 PACKAGE = Path(conclave.__file__).parent
-STOP = Stop(Cause.TIME, "out of time")
+STOP = Stop(Cause.TIME, "out of time", since="0.9.0")
 
-OF_THE_STOP = {"outcome", "cause", "reason"}
+OF_THE_STOP = {"outcome", "cause", "reason", "unknown_since"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
+LOST |= {"assumptions", "failover"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:
@@ -39,7 +40,9 @@ def test_each_field_of_a_verdict_is_either_kept_or_lost() -> None:
 def test_an_unknown_loses_the_answer_and_keeps_the_rest(outcome: Outcome, keeps_trace: bool, lost: set[str]) -> None:
     verdict = full_verdict(outcome)
     defaults = {field.name: field.default for field in fields(Verdict) if field.name in lost}
-    expected = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.TIME, reason="out of time", **defaults)
+    expected = replace(
+        verdict, outcome=Outcome.UNKNOWN, cause=Cause.TIME, reason="out of time", unknown_since="0.9.0", **defaults
+    )
     unknown = verdict.as_unknown(STOP, keeps_trace=keeps_trace)
     assert vars(unknown) == vars(expected)
     assert unknown.qualifier == ""

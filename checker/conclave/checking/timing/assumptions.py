@@ -65,7 +65,7 @@ def _assumptions_on_clock(model: Model, clock: Clock) -> Iterator[Assumption]:
 
     text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
     if slow_links:
-        text += f", except on a slow link, which stalls for up to {stall}"
+        text += f", except on a slow link, which stalls for up to {stall} ({LONGEST_STALL}= covers more)"
     is_paused = any(rule.name in clock.timeouts and rule.expiry is None for rule in model.rules)
     if is_paused:
         text += f"; a node is paused or hung for up to {stall}"

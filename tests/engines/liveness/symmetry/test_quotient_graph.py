@@ -153,4 +153,4 @@ def test_unbounded_counters_need_the_full_graph() -> None:
     some = run_engine(request)
     assert some.figures is not None and some.figures.representatives is not None
     assert verdicts(some) == verdicts(run_engine(replace(request, options={"no_symmetry": True})))
-    assert some.notes == (f"{ONE_BY_ONE} for somebody is served",)
+    assert some.notes == (f"{ONE_BY_ONE} for somebody is served", *(f"assumed: {a}" for a in some.assumptions))
