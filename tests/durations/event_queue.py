@@ -103,6 +103,16 @@ class Simulation:
         initial = self._scheduled(Move(World(0, self.program.initial)))
         return TimedGraph(initial, self._edges, World.at_time_zero, most)
 
+    def leaders(self, world: World) -> list[int]:
+        is_leader = type(self.model).is_leader
+        up = (i for i in self.program.nodes if i not in world.down)
+        return [i for i in up if self.program.evaluate(is_leader, world.values, i)]
+
+    def lacks_leader(self, world: World) -> bool:
+        """Whether no node leads, though one is up and no fault lasts."""
+        is_excused = world.outages or world.apart or len(world.down) == len(self.program.nodes)
+        return not is_excused and not self.leaders(world)
+
     def _edges(self, world: World) -> Iterator[Edge]:
         moves = [*self._expiries(world), *self._receipts(world), *self._rules(world), *self._repairs(world)]
         if not any(move.is_due for move in moves):
@@ -111,7 +121,7 @@ class Simulation:
             moves += self._gains(world)
         for move in (*moves, *self._node_faults(world), *self._link_faults(world)):
             for after in self._scheduled(move):
-                yield Edge(after, after.now - world.now, move.duty, move.is_tie)
+                yield Edge(after, after.now - world.now, move.duty, move.is_tie, after.spent != world.spent)
 
     # Scheduling
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
+from math import inf
 from typing import Any, NamedTuple
 
 
@@ -17,6 +18,7 @@ class Edge(NamedTuple):
     duty: tuple[str, Any] | None = None
     """For a fair step, "weak" or "strong", and what identifies the step."""
     is_tie: bool = False
+    is_fault: bool = False
 
 
 class TimedGraph:
@@ -107,6 +109,21 @@ class TimedGraph:
         components = self._components(self.everywhere, lambda edge: not edge.delay)
         return any(not e.delay and e.target in part for part in components for k in part for e in self.edges[k])
 
+    def longest_stay(self, region: set[int]) -> float:
+        """Return the most time that can pass within ``region`` without a fault or tie."""
+
+        def stays(edge: Edge) -> bool:
+            return edge.target in region and not edge.is_fault and not edge.is_tie
+
+        ahead: dict[int, int] = {}
+        for component in reversed(list(self._components(region, stays))):
+            edges = [edge for k in component for edge in self.edges[k] if stays(edge)]
+            if any(edge.delay and edge.target in component for edge in edges):
+                return inf
+            exits = [edge.delay + ahead[edge.target] for edge in edges if edge.target not in component]
+            ahead |= dict.fromkeys(component, max(exits, default=0))
+        return max(ahead.values(), default=0)
+
     def _sources(self, region: set[int], may_take: Callable[[Edge], bool]) -> dict[int, set[int]]:
         sources = defaultdict(set)
         for k in region:
@@ -115,7 +132,7 @@ class TimedGraph:
         return sources
 
     def _components(self, region: set[int], may_take: Callable[[Edge], bool]) -> Iterator[set[int]]:
-        """Yield the strongly connected components, by Kosaraju's algorithm."""
+        """Yield the strongly connected components in topological order, by Kosaraju's algorithm."""
         finished = []
         unseen = set(region)
         stack = [(k, False) for k in region]

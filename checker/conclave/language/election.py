@@ -79,6 +79,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     __has_has_ended__ = flags.HAS_ENDED
 
     __breaks_links__: ClassVar[bool] = False
+    __overrides_heal__: ClassVar[bool] = False
     __states_needs__: ClassVar[bool] = False
 
     def __init_subclass__(cls, **keywords: Any) -> None:
@@ -86,6 +87,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         super().__init_subclass__(**keywords)
         defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
         cls.__breaks_links__ = bool(defined.intersection(_LINK_METHODS) or names_in_user_code(cls) & {*_LINK_STATE})
+        cls.__overrides_heal__ = "heal" in defined
         defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
         cls.__states_needs__ = defines_can_hear or cls.can_elect is not Election.can_elect
 
@@ -166,12 +168,18 @@ def has_ended(m: Election, i: int) -> bool:
 
 
 def lacks_leader(m: Election) -> bool:
-    """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end."""
+    """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end.
+
+    The variable of a fault that is off excuses nothing: the model itself has written to it.
+    """
+    links_heal = (m.partitions != 0 or m.broken_links != 0) and not m.__overrides_heal__
     return (
         not any(m.is_alive(i) and m.is_leader(i) for i in m.Node)
         and m.can_elect()
-        and not any(m.paused[i] or (m.__has_hangs__ and m.hung[i]) for i in m.Node)
-        and not any(m.broken[i][j] or m.suspected[i][j] for i in m.Node for j in m.Node)
+        and not (m.pauses != 0 and any(m.paused[i] for i in m.Node))
+        and not (m.__has_hangs__ and m.hangs != 0 and any(m.hung[i] for i in m.Node))
+        and not (links_heal and any(m.broken[i][j] for i in m.Node for j in m.Node))
+        and not (m.wrong_suspicions != 0 and any(m.suspected[i][j] for i in m.Node for j in m.Node))
     )
 
 

@@ -4,7 +4,21 @@ from random import Random
 
 import pytest
 
-from conclave import Election, Map, Param, Range, Uniform, Var, check, rule, timeout, when, with_probability_1, within
+from conclave import (
+    Election,
+    Map,
+    Param,
+    Range,
+    Uniform,
+    Var,
+    check,
+    fault,
+    rule,
+    timeout,
+    when,
+    with_probability_1,
+    within,
+)
 from conclave.command.new_election.my_election import MyElection
 
 
@@ -88,6 +102,56 @@ class Terms(Single):
 @pytest.mark.parametrize(("crashes", "text"), [(1, "10"), (2, "at least 10")])
 def test_a_horizon_leaves_the_worst_case_open(crashes, text):
     assert str(run(Terms, "recovery", crashes=crashes, restarts=crashes).failover) == text
+
+
+class Detour(Single):
+    """Node 0 leads after 3 if it reaches node 1, and after 9 in any case."""
+
+    n = Param(2)
+
+    @timeout(is_direct=bool, after=lambda m, is_direct: 3 if is_direct else 9)
+    def stand(self, is_direct):
+        when(not self.leads[0] and (self.reaches(0, 1) or not is_direct))
+        self.leads[0] = True
+
+
+class Severed(Detour):
+    @fault()
+    def sever(self):
+        when(self.reaches(0, 1))
+        self.break_link(0, 1)
+
+
+class NeverHealed(Detour):
+    def heal(self):
+        when(False)
+        super().heal()
+
+
+class Suspicious(Detour):
+    suspected = Map(Election.Node, Map(Election.Node, bool))
+
+    @timeout(after=1)
+    def suspect(self):
+        when(not self.leads[0] and not self.suspected[0][1])
+        self.suspected[0][1] = True
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("model", "faults", "worst"),
+    [
+        (Severed, {}, 9),
+        pytest.param(Suspicious, {}, 3, marks=pytest.mark.middle),
+        pytest.param(NeverHealed, {"partitions": 1}, 9, marks=pytest.mark.middle),
+        pytest.param(Detour, {"cut_links": 1}, 9, marks=pytest.mark.middle),
+        pytest.param(Detour, {"partitions": 1}, 3, marks=pytest.mark.middle),
+    ],
+)
+def test_only_a_fault_that_must_end_stops_the_count(model, faults, worst):
+    result = run(model, "recovery", "leader within", leader_within=worst - 1, **faults)
+    assert result.failover.time == worst
+    assert list(result.violated) == ["leader within"]
 
 
 class Usurper(MyElection):
