@@ -15,7 +15,7 @@ pytestmark = pytest.mark.quick
 PACKAGE = Path(conclave.__file__).parent
 STOP = Stop(Cause.TIME, "out of time", since="0.9.0")
 
-OF_THE_STOP = {"outcome", "cause", "reason", "unknown_since"}
+OF_THE_STOP = {"outcome", "cause", "reason", "unknown_since", "was_violated"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof"}
@@ -43,6 +43,7 @@ def test_an_unknown_loses_the_answer_and_keeps_the_rest(outcome: Outcome, keeps_
     expected = replace(
         verdict, outcome=Outcome.UNKNOWN, cause=Cause.TIME, reason="out of time", unknown_since="0.9.0", **defaults
     )
+    expected = replace(expected, was_violated=outcome is Outcome.VIOLATED)
     unknown = verdict.as_unknown(STOP, keeps_trace=keeps_trace)
     assert vars(unknown) == vars(expected)
     assert unknown.qualifier == ""
