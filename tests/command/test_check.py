@@ -61,7 +61,9 @@ def test_a_suite_recorded_before_vacuity_detection(
     (tmp_path / "mine.toml").write_text(f'model = "ring"\nvacuous = ["termination"]\n[[configuration]]\n{parameters}')
     assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXIT_OK
     recorded = (tmp_path / "mine.toml").read_text().replace('vacuous = ["termination"]\n', "")
-    (tmp_path / "mine.toml").write_text(re.sub("recorded_with = .*", "", recorded))
+    (tmp_path / "mine.toml").write_text(
+        re.sub(r"recorded_with = .*|limits = .*|\[configuration.limits\]\n.*", "", recorded)
+    )
     assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_OK
     capsys.readouterr()
     (tmp_path / "mine.toml").write_text(recorded)

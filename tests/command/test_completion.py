@@ -35,6 +35,10 @@ def test_the_tab_key_knows_commands_models_and_parameters(tmp_path: Path) -> Non
         cwd=tmp_path,
     )
     found = [line.strip() for line in done.stdout.splitlines()]
-    assert found == ["check", "chang-roberts chang-roberts-tolerant", "my_ring.py", "crashes=", "bully-messages"], (
-        done.stderr
-    )
+    assert found == [
+        "check",
+        "chang-roberts chang-roberts-tolerant",
+        "my_ring.py",
+        "crashes=",
+        "bully-messages bully-timed",
+    ], done.stderr

@@ -142,7 +142,7 @@ def states_of(model: Model) -> set[tuple[Any, ...]]:
 def assert_same_states(cls: type[Model], not_tried: Any, **given: Any) -> None:
     """Force each fault on a model that refuses it."""
     values = switched_off(cls) | given
-    expected = states_of(fit_sizes(cls(**values)))
+    plain = states_of(fit_sizes(cls(**values)))
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(UnreliableLinks, "check_environment", lambda model: None)
         for parameter, variable in BUDGETS.items():
@@ -150,6 +150,9 @@ def assert_same_states(cls: type[Model], not_tried: Any, **given: Any) -> None:
 
         faults = {fault.name: fault for fault in faults_of(cls)}
         for name in not_tried:
+            expected = plain
+            if name == "crash while sending":  # it adds nothing to the row of a plain crash
+                expected = states_of(fit_sizes(cls(**{**values, "crashes": 1})))
             assert states_of(fit_sizes(cls(**{**values, **faults[name].values}))) == expected, name
 
 

@@ -65,7 +65,8 @@ def with_excuses(checked: SuiteResult) -> SuiteResult:
 def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
     """Return the entries of one property, which fail if and only if those of the earlier question do."""
     if earlier.passes:
-        return [_with_excuse(entry, _OTHER_QUESTION) for entry in present]
+        excuse = next((entry.excuse for entry in earlier.having(Status.EXCUSED)), _OTHER_QUESTION)
+        return [_with_excuse(entry, excuse) for entry in present]
     changed = [entry for entry in earlier.failures if entry not in present]
     return [*present, *(replace(e, actual=f"{e.actual}, as the suite's version defines it") for e in changed)]
 
