@@ -45,6 +45,7 @@ def test_run_as_json(capsys: pytest.CaptureFixture[str]) -> None:
         "cause": None,
         "extent": found["extent"],
         "trace": None,
+        "assumptions": [],
     }
 
 

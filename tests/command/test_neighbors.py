@@ -7,6 +7,7 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -70,4 +71,7 @@ def test_pytest_6_gets_no_hook_that_it_refuses(monkeypatch: pytest.MonkeyPatch) 
     spec = importlib.util.spec_from_file_location("plugin_under_6", pytest_plugin.__file__)
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
-    assert [name for name in vars(module) if name.startswith("pytest_")] == ["pytest_addoption"]
+    assert [name for name in vars(module) if name.startswith("pytest_")] == ["pytest_addoption", "pytest_configure"]
+    config = Mock()
+    module.pytest_configure(config)
+    config.pluginmanager.register.assert_not_called()
