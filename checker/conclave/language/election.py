@@ -1,4 +1,8 @@
-"""``Election``: the environment that all election models share, and the interface that their properties read."""
+"""``Election``: the environment that all election models share, and the interface that their properties read.
+
+The class combines the mix-ins of all faults, and has a default for each observer that a model need not define. The
+functions below it ask these observers on behalf of the properties and of the clock.
+"""
 
 from dataclasses import dataclass
 from typing import Any, ClassVar
