@@ -1,6 +1,10 @@
-"""The notes that a later stage revises. It finds them by their class, so their wording is free."""
+"""The notes that a later stage revises or selects. It finds them by their class, so their wording is free."""
 
 from pathlib import Path
+
+
+class DetailNote(str):
+    """How a result was found, which limits no verdict. The terminal shows it only with ``--verbose``."""
 
 
 class TimeNote(str):
