@@ -137,7 +137,7 @@ class _SizeSearch:
         """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
         result = self._enlarge_until_enough(Run(self._request.model, self._request.name, {}, (failed,)))
         given = [size for size in self._minimum if not size.is_open]
-        if self._growth_reason:
+        if self._growth_reason and not any(verdict.exceeded for verdict in result.verdicts):
             return f"more room does not help, since {self._growth_reason}"
         if not result.holds:
             parts = [f"{size.name} needs at least {size.keyword}={self._minimum[size]}" for size in given]
@@ -211,10 +211,11 @@ class _SizeSearch:
             self._minimum[key] = needed
 
             place = f" (line {overflow.position.line})" if overflow.position else ""
-            too_big = f"{size.name.lstrip('-')} needs more room than Conclave can give it{place}"
+            too_big = f"{size.name.lstrip('-')} needs more room than Conclave gives by itself{place}"
             limit = MAX_CAPACITY if size.keyword else MAX_VALUE
             if needed > limit:
-                return self._probe(result, f"{too_big}; bound it with within(...)", size.name)
+                remedy = f"give it {f'{size.keyword}=' if size.keyword else 'a Range'} above {limit}"
+                return self._probe(result, f"{too_big}; {remedy}, or bound it with within(...)", size.name)
 
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)

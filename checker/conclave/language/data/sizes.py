@@ -98,15 +98,15 @@ def resized(model: M, sizes: Mapping[str, int]) -> M:
     return copy
 
 
-def with_large_sizes(model: M) -> M:
+def with_large_sizes(model: M, capacity: int = INTERPRETER_CAPACITY, int_bits: int = 20) -> M:
     """Return the same configuration with sizes far beyond what single runs need. It must not be compiled."""
     sizes = open_sizes(model)
     if not sizes:
         return model
 
     int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
-    for bits in _INTERPRETER_INT_BITS:
-        larger = {size.name: max(value, INTERPRETER_CAPACITY) for size, value in sizes.items() if size.keyword}
+    for bits in dict.fromkeys((int_bits, *_INTERPRETER_INT_BITS)):
+        larger = {size.name: max(value, capacity) for size, value in sizes.items() if size.keyword}
         larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in int_sizes}
         with suppress(ModelMistake):
             return resized(model, larger)

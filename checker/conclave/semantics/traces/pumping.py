@@ -13,14 +13,17 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from types import FrameType
+from types import FrameType, FunctionType
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
+from conclave.language.classes.bytecode import reachable_functions
+from conclave.language.classes.referenced_names import names_in
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.sizes import (
     INT_SIZE,
+    INTERPRETER_CAPACITY,
     NEGATIVE_INT_SIZE,
     Overflow,
     Size,
@@ -36,7 +39,10 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 
 PUMP_ITERATIONS = 100
-"""Number of iterations after which a loop is assumed to repeat forever."""
+"""Number of iterations after which a loop is extrapolated."""
+_MAX_LENGTH = 5000
+"""Collections are extrapolated up to this length. Each step copies them, so much longer ones would take seconds."""
+_INT_BITS = 30
 _MIN_ITERATIONS = 8
 """Number of iterations that suffices if the loop overflows even the large sizes."""
 _SUFFIX_STEPS = 48
@@ -87,7 +93,9 @@ def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
         return PumpingResult()
     if not overflow.size.is_open:
         model = resized(model, {overflow.size.name: overflow.needed})
-    return _PumpSearch(with_large_sizes(model)).search(trace, overflow.size.name)
+    return _PumpSearch(with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, _INT_BITS)).search(
+        trace, overflow.size.name
+    )
 
 
 class _PumpSearch:
@@ -198,19 +206,45 @@ class _PumpSearch:
         return [s for s, values in sorted(candidates, key=lambda pair: pair[1] != wanted)]
 
     def _survives_extrapolation(self, before: State, state: State, loop: Sequence[Step]) -> bool:
-        """Return whether the loop stays enabled if its numbers are extrapolated, past guards like ``x < 1000``."""
-        int_size = open_sizes(self._model).get(Size(INT_SIZE))
-        if int_size is None:
-            return True
-
+        """Return whether the growth goes on far away, past ``x < 1000``, and at each constant, as of ``x != 1000``."""
         used = self._usage(before)
         now = self._usage(state)
-        rates = [number - used.get(key, 0) for key, number in now.items() if not key[0].keyword]
-        times = int_size // 2 // max([1, *rates])
-        parts = zip(self._model.variables.values(), before, state, strict=True)
-        with suppress(Overflow):
-            return self._iterate(tuple(_extrapolate(typ, old, new, times) for typ, old, new in parts), loop) is not None
-        return True
+        rates = {key: number - used.get(key, 0) for key, number in now.items() if number > used.get(key, 0)}
+        room = open_sizes(self._model).get(Size(INT_SIZE), 0) // 2
+        far = min((room // rate for (size, _), rate in rates.items() if not size.keyword), default=_MAX_LENGTH)
+        constants = self._constants(loop)
+        longest = min(INTERPRETER_CAPACITY + 4 * max(constants, default=0), _MAX_LENGTH)  # past a multiple, too
+        near = {(constant - now[key]) // rate for constant in constants for key, rate in rates.items()}
+
+        def after(times: int) -> State:
+            parts = zip(self._model.variables.values(), before, state, strict=True)
+            return tuple(_extrapolate(typ, old, new, times, longest) for typ, old, new in parts)
+
+        jumps = [(far, far), *((times, times + 2) for times in near if 0 <= times < far)]
+        return all(self._outgrows(after(start), after(end), loop) for start, end in jumps)
+
+    def _outgrows(self, start: State, mark: State, loop: Sequence[Step]) -> bool:
+        """Return whether a few iterations from ``start`` make some part larger than it is in ``mark``."""
+        marked = self._usage(mark)
+        state = start
+        for _ in range(_MIN_ITERATIONS):
+            after = self._iterate(state, loop)
+            if after is None or _grown(marked, self._usage(after)):
+                return after is not None
+            state = after
+        return False
+
+    def _constants(self, loop: Sequence[Step]) -> set[int]:
+        """Return the magnitudes of the literals, parameters and named constants in the code of a loop."""
+        cls = type(self._model)
+        methods = {self._rules[step.rule].function for step in loop}
+        values: list[object] = []
+        for function in (f for m in methods if isinstance(m, FunctionType) for f in reachable_functions(cls, m)):
+            names = set(names_in(function.__code__))
+            values += function.__code__.co_consts
+            values += map(function.__globals__.get, names)
+            values += (self._model.parameters.get(name, getattr(cls, name, None)) for name in names)
+        return {abs(value) for value in values if type(value) is int}
 
     def _usage(self, state: State) -> dict[tuple[Size, str], int]:
         """Return how much of each open size each part of a state uses."""
@@ -281,6 +315,7 @@ def _size_usage(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, 
             yield Size(INT_SIZE), path, value + 1
     elif _is_open(typ):
         yield typ.bound, path, len(value)
+        value = dict.fromkeys(value)  # an extrapolated collection has thousands of equal elements
     for part in parts_of(typ, value, path):
         yield from _size_usage(*part)
 
@@ -291,15 +326,18 @@ def _without_open_parts(typ: Type, value: Plain) -> Plain:
     return [_without_open_parts(part, item) for part, item, _ in parts_of(typ, value)] or value
 
 
-def _extrapolate(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
-    """Apply the change from ``old`` to ``new`` another ``times`` times to each number of open size."""
+def _extrapolate(typ: Type, old: Plain, new: Plain, times: int, longest: int) -> Plain:
+    """Apply the change from ``old`` to ``new`` another ``times`` times to each number and length of open size."""
     if _is_open(typ) and isinstance(typ, types.IntType):
         return new + times * (new - old)
+    if _is_open(typ) and len(new) > len(old):
+        return new + new[-1:] * min(times * (len(new) - len(old)), longest - len(new))
     before = parts_of(typ, old)
     after = parts_of(typ, new)
     if not after or len(before) != len(after) or isinstance(typ, types.SetType):
         return new
-    parts = tuple(_extrapolate(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))
+    pairs = zip(before, after, strict=True)
+    parts = tuple(_extrapolate(part, x, y, times, longest) for (part, x, _), (_, y, _) in pairs)
     return parts[0] if isinstance(typ, types.OptionalType) else parts
 
 
