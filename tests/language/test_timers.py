@@ -26,6 +26,7 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake
 from conclave.language.properties import invariants_of
+from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests import breadth_first
 from tests.semantics.compiler.comparing import difference
@@ -213,6 +214,15 @@ def test_ticks_are_given_by_name() -> None:
     for wrong in ((3,), (Range(2), 3)):
         with pytest.raises(ModelMistake, match=r"write Timer\(most=3\)"):
             Timer(*wrong)  # type: ignore[call-overload]
+
+
+@pytest.mark.parametrize("depth", [1, 2, 3])
+def test_a_timer_takes_any_number_of_keys_and_runs_on_the_clock_of_the_first(depth: int) -> None:
+    node = Range(2)
+    model = type("Peers", (Model,), {"Node": node, "due": Timer(*[node] * depth, most=2, initial=2)})()
+    assert [timer.clock for timer in bound_timers(model)] == sorted([0, 1] * 2 ** (depth - 1))
+    figures = check(model).figures
+    assert figures is not None and figures.states == 3
 
 
 def test_a_prompt_rule_must_be_fair() -> None:

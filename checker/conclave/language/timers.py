@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
-from typing import Any, Protocol, TypeVar, cast, overload
+from typing import Any, Protocol, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
 from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
@@ -38,18 +38,21 @@ class Ticks(Domain[int]):
 def Timer(*, most: Bound, initial: Any = None) -> int: ...
 @overload
 def Timer(of: TypeSpec[K], /, *, most: Bound, initial: Any = None) -> Map[K, int]: ...
+@overload
+def Timer(of: TypeSpec[K], inner: Any, /, *more: Any, most: Bound, initial: Any = None) -> Map[K, Any]: ...
 def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
     """Declare a timer, or one for each element of ``of``. It holds up to ``most`` remaining ticks; 0 means expired.
 
     ``self.lease[i] = 3`` starts it, and each tick decrements it. A timer per ``Node`` runs on that node's own clock;
-    all others follow real time.
+    all others follow real time. ``Timer(Node, Node, ...)`` gives each node a timer for each peer.
     """
-    if len(of) > 1 or most is None:
+    if most is None:
         problem = "a Timer needs the ticks that it may run, by name"
         raise mistake_here(problem, "write Timer(most=3), or Timer(Node, most=3)")
-    if of:
-        return Map(of[0], Ticks(most), initial)
-    return Var(cast(Any, Ticks(most)), initial)
+    timers: Any = Ticks(most)
+    for keys in reversed(of[1:]):
+        timers = Map(keys, timers)
+    return Map(of[0], timers, initial) if of else Var(timers, initial)
 
 
 @dataclass(frozen=True)

@@ -249,7 +249,11 @@ def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -
             raise
 
         mistake = as_mistake(error, f"the initial value of {name}", position)
-        if isinstance(mistake, ModelMistake) and not mistake.remedy:
+        if isinstance(getattr(initial, "initial", None), Domain | type):
+            problem = f"{name} has one type too many, in the place of its initial value"
+            remedy = "nest the types, as in Map(Node, Map(Node, bool)) or Map(Node, Set(Node)); "
+            mistake = ModelMistake(problem, remedy + "for any initial value, write initial=Anything", position)
+        elif isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
         raise mistake from None
 

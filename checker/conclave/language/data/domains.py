@@ -109,6 +109,9 @@ def _signature(cls: type) -> inspect.Signature:
 
 
 _EXAMPLES = {
+    "Optional": "Optional(Node)",
+    "Record": "Record(kind=Kind, term=Term)",
+    "Timer": "Timer(most=3)",
     "Range": "Range(8), or Range(1, 9)",
     "Map": "Map(Node, Status), or Map(Node, Status, initial=Status.IDLE)",
     "Set": "Set(Node)",
@@ -139,11 +142,16 @@ def as_domain(spec: Any) -> Domain[Any]:
     if isinstance(spec, Expression):
         problem = f"{spec} is a number, not a type"
         raise mistake_here(problem, f"numbers need bounds: Range({spec}) holds those below it")
+    is_ours = callable(spec) and getattr(spec, "__module__", "").startswith("conclave.language.")
+    if is_ours and get_origin(spec) is None and (name := getattr(spec, "__name__", "")) in _EXAMPLES:
+        raise mistake_here(f"{name} lacks its arguments", f"write {_EXAMPLES[name]}")
     remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
     if spec is str:
         remedy = 'list the strings: Literal["follower", "leader"]'
     elif isinstance(spec, list | tuple | set) and spec and all(isinstance(item, str) for item in spec):
         remedy = f"write Literal{sorted(spec) if isinstance(spec, set) else list(spec)}"
+    elif isinstance(spec, tuple):
+        remedy = "for several fields, write Record(a=..., b=...); for several keys, Map(Node, Map(Node, ...))"
     elif spec is set or getattr(spec, "__origin__", None) is Set:
         remedy = "write Set(...), with the type of its elements in parentheses"
     elif isinstance(spec, bool):

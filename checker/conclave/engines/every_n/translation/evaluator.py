@@ -42,7 +42,7 @@ class Evaluator(TranslatorState, ABC):
 
     def __init__(self, vocabulary: Vocabulary) -> None:
         super().__init__(vocabulary)
-        self.frames: list[Frame] = []
+        self.frames: tuple[Frame, ...] = ()
         self.is_rule = False
         self.is_declaration = False  # evaluating an argument of a declaration, which cannot read the state
 
@@ -76,13 +76,14 @@ class Evaluator(TranslatorState, ABC):
     def _evaluate_or_skip(self, statement: core.Statement, obstacles: list[ModelMistake]) -> None:
         """Record an untranslatable statement and go on, into its blocks too. What depends on it fails the same way."""
         frame = self.frame
-        before = {**vars(self), "frames": list(self.frames)}
+        before = dict(vars(self))
         names = dict(frame.names)
         iterations = list(frame.iterations)
         try:
             self.evaluate(statement)
         except ModelMistake as mistake:
-            if mistake in obstacles:
+            # The uses of a refused variable have to change with its declaration anyway.
+            if mistake in obstacles and mistake not in self.vocabulary.variables.values():
                 self.vocabulary.unexamined.append(statement.position)
             obstacles.append(mistake)
 

@@ -50,9 +50,9 @@ class RuleTranslator(Evaluator):
         with self.at(lowered):
             if any(caller.function is lowered for caller in self.frames):
                 raise Untranslatable(subject=f"{lowered.name}, which calls itself,")
-            self.frames.append(frame)
+            self.frames += (frame,)
             self.block(lowered.body)
-            self.frames.pop()
+            self.frames = self.frames[:-1]
             if frame.obstacle is not None:
                 raise frame.obstacle
 
