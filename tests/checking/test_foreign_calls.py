@@ -6,8 +6,9 @@ from runpy import run_path
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.beyond.scout import Scouts
-from conclave.checking.beyond.sending import send_ahead
+from conclave.checking.asking.background import Background
+from conclave.checking.beyond.revision import start_first_walks
+from conclave.checking.beyond.sample import Sample, walks_key
 from conclave.checking.run_engine import run_engine
 from conclave.semantics.requests.request import Request
 
@@ -35,7 +36,7 @@ def request_with_call(folder: Path, place: str) -> Request:
     conditions[place] = f"open({str(folder / 'written')!r}, 'w').close() is None"
     path = folder / "draft.py"
     path.write_text(SOURCE.format(**conditions))
-    return Request(run_path(str(path))["Draft"](), threads=2, may_scout=True)
+    return Request(run_path(str(path))["Draft"](), threads=2, may_fork=True)
 
 
 @pytest.mark.parametrize("engine", ["explorer", "por", "bdd"])
@@ -47,9 +48,11 @@ def test_guessing_sizes_does_not_execute_the_call(tmp_path: Path, engine: str) -
 
 
 @pytest.mark.parametrize("place", ["guard", "claim"])
-def test_a_scout_does_not_execute_the_call(tmp_path: Path, place: str) -> None:
+def test_the_first_walks_do_not_execute_the_call(tmp_path: Path, place: str) -> None:
     request = request_with_call(tmp_path, place)
-    with Scouts(request) as scouts:
-        send_ahead(scouts, request)
-        scouts.walks.wait()
+    with Background(request) as background:
+        start_first_walks(request, background)
+        key = walks_key(request.model, Sample(("no model error", "claim"), {}, is_brief=False))
+        background.answer(key)
+        assert background.has_answered(key)
     assert not (tmp_path / "written").exists()

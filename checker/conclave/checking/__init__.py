@@ -1,7 +1,8 @@
 """How a question gets its verdicts: all that happens between a model's name and the engines, and back.
 
-Start with ``run_engine.py``, the entry point, and ``engine.py``, the interface of an engine. ``questions.py`` says what
-every command asks about a configuration. A check goes this way:
+Start with ``plan.py``, which lists the questions of a check; ``asking/`` puts them to the engines. ``run_engine.py`` is
+the entry point, and ``engine.py`` the interface of an engine. ``questions.py`` tells other commands which timing the
+plan covers. A check goes this way:
 
 1. ``loading/`` finds the model, and ``sizes/`` chooses the sizes that its author has left open.
 2. An engine in ``adapters/`` answers. The default engine lets several take turns.

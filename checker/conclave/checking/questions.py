@@ -1,7 +1,7 @@
 """The questions that a model and its parameters stand for. Every command takes them from here.
 
 The first question is the model as it is bound. If its early timeouts are left open, further ones follow with more of
-them. ``run_engine`` asks each of these, and beyond its horizon, too. So the states of the bound model do not settle a
+them. ``plan.py`` asks each of these, and beyond its horizon, too. So the states of the bound model do not settle a
 verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that question.
 """
 
@@ -25,7 +25,7 @@ FALLBACK_BUDGET = 3
 
 
 @dataclass(frozen=True)
-class Question:
+class TimingQuestion:
     """The ``configuration`` that the user has given, with ``budget`` early timeouts, for one engine."""
 
     configuration: Model
@@ -43,15 +43,15 @@ class Question:
 
 def first_question(model: Model) -> Model:
     """Return the model for a command that has room for one question only. Its title then shows what is covered."""
-    return Question(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
+    return TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
 
 
-def further_questions(model: Model, is_bounded: bool = False) -> list[Question]:
+def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQuestion]:
     """Return the searches, each of which covers those after it, and then a sample of what they may leave out."""
     if is_bounded or not has_unstated_budget(model):
         return []
-    searches = [Question(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
-    return [*searches, Question(model, UNLIMITED, SIMULATE)]
+    searches = [TimingQuestion(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
+    return [*searches, TimingQuestion(model, UNLIMITED, SIMULATE)]
 
 
 def asks_about_rivals(request: Request) -> bool:

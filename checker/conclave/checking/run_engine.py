@@ -1,42 +1,34 @@
 """The entry point to all engines: takes a request to its final verdicts.
 
-``run_engine`` is the outline of a check. It validates the options, and has the model's ``Checker`` ask the engine,
-with larger sizes after each overflow. A property that the engine skips, or has no time for, becomes *unknown*. The
-verdicts are then tested beyond the horizon (``beyond/``) and under other timing (``timing/``), and get their notes
-and warnings. ``dispatch`` only asks the engine, for callers that need a quick search.
+``run_engine`` validates the options, asks the questions of ``plan.py``, and adds notes and warnings to the answer.
+``dispatch`` asks a single question, with larger sizes after each overflow.
 """
 
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.beyond.scout import Scouts
-from conclave.checking.beyond.sending import send_ahead
+from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
+from conclave.checking.plan import follow_plan
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.questions import asks_about_rivals
-from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
-from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.election_properties import listed_claims
-from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_or
 
 
@@ -46,15 +38,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
-    with Scouts(request) as scouts:
-        with watching_compiler(request.model) as compiled:
-            result = _check_up_to_horizon(request, name, scouts)
-        result = revise_beyond_horizon(request, result, scouts)
+    with watching_compiler(request.model) as compiled:
+        result = call_on_large_stack(partial(follow_plan, request, name, dispatch))
 
-    if is_timed(request.model):
-        result = _account_for_timing(request, result)
-    if name == AUTO:
-        result = with_rivals(request, result)
+    result = _add_hints(request, result)
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
@@ -63,52 +50,12 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
 
 def with_rivals(request: Request, result: Run) -> Run:
-    """Let candidates compete. A command that has the explorer stand in for the default engine calls this, too."""
+    """Let candidates compete, for a command that has the explorer stand in for the default engine."""
     if not asks_about_rivals(request):
         return result
     from conclave.checking.timing.rivals import check_with_rivals
 
     return call_on_large_stack(partial(check_with_rivals, request, result, dispatch))
-
-
-def _check_up_to_horizon(request: Request, name: str, scouts: Scouts) -> Run:
-    # If the deadline passes, the last partial result saves the verdicts that were known by then.
-    partial_results: list[Run] = []
-    if request.deadline.seconds is not None:
-        request = replace(request, on_partial_result=partial_results.append)
-    try:
-        with time_limit(request.deadline):
-            result = _add_missing_verdicts(request, name, _dispatch_beside(scouts, request, name))
-    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
-        result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
-    except MemoryError:
-        result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
-
-    result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
-    result = with_second_opinion(request, result, _explore)
-    result = Checker.of(result.model).explain_growth(result)
-    return _add_hints(request, result)
-
-
-def _dispatch_beside(scouts: Scouts, request: Request, name: str) -> Run:
-    if name not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
-        request = send_ahead(scouts, request)
-    return call_on_large_stack(lambda: dispatch(request, name))
-
-
-def _account_for_timing(request: Request, result: Run) -> Run:
-    from conclave.checking.timing.assumptions import name_timing, notes_on_first_budget
-    from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
-    from conclave.checking.timing.starvation import withhold_if_starved, without_starving_loops
-
-    def check(other: Request, engine: str) -> Run:
-        with Scouts(other) as scouts:
-            return revise_beyond_horizon(other, _dispatch_beside(scouts, other, engine), scouts)
-
-    result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
-    result, covered = check_more_early_timeouts(request, result, check)
-    result = withhold_if_starved(request, without_starving_loops(result), covered, check)
-    return name_timing(request, result, covered)
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:
@@ -177,14 +124,16 @@ def dispatch(request: Request, name: str) -> Run:
     """Let the subject have an engine answer the request."""
     _ = request.selection  # a model that is refined brings its sizes along
     if not request.finds_sizes:
-        return engines()[name].check(request)
+        return call_engine(request, name)
     return Checker.of(request.model).check(request, name, check_with_open_sizes)
 
 
 def check_with_open_sizes(request: Request, name: str) -> Run:
     """The ``EngineCall`` that subjects get."""
-    if name == AUTO or not open_sizes(request.model):  # each engine of the default finds sizes for itself
+    if name == AUTO:  # each of its engines finds sizes for itself
         return engines()[name].check(request)
+    if not open_sizes(request.model):
+        return call_engine(request, name)
     from conclave.checking.sizes.sizing import check_with_sizing
 
     return check_with_sizing(request, name)
@@ -192,17 +141,3 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
 
 def _explore(request: Request) -> Run:
     return call_on_large_stack(lambda: dispatch(request, EXPLORER))
-
-
-def _add_missing_verdicts(request: Request, name: str, result: Run) -> Run:
-    """Add an "unknown" verdict for each property that the engine skipped, so that it cannot pass unnoticed."""
-    covered = {verdict.property for verdict in result.verdicts} | result.left_out.keys()
-    if not request.selection.errors:
-        covered.add(NO_MODEL_ERROR.name)
-    requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
-    if {NO_MODEL_ERROR.name, *requested} <= covered:
-        return result
-
-    reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
-    unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
-    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -3,11 +3,11 @@
 That is a recovery which every loss of the leader excuses, and a property which holds only because of the horizon.
 """
 
-from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
@@ -19,9 +19,10 @@ from conclave.semantics.results.verdict import Run, Verdict
 
 _RECOVERY = "recovery"
 _MAX_STATES = 200_000
+"""About a second with the state graph. More would cost ``por`` and ``bdd`` their lead in ``benchmarks.default``."""
 
 
-def with_second_opinion(request: Request, result: Run, explore: Callable[[Request], Run]) -> Run:
+def with_second_opinion(request: Request, result: Run, ask: Ask) -> Run:
     model = request.model
     temporal = {prop.name for prop, _ in request.selection.temporal}
     proofs = [v for v in result.verdicts if v.property in temporal and v.is_proof and v.engine != EXPLORER]
@@ -34,8 +35,7 @@ def with_second_opinion(request: Request, result: Run, explore: Callable[[Reques
             names = [v.property for v in proofs if v.horizon or (v.property == _RECOVERY and _may_be_excused(model))]
             if not names:
                 return result
-            search = Request(model, request.name, names, request.memory, request.deadline, request.threads)
-            found = explore(replace(search, max_states=_MAX_STATES))
+            found = ask(follow_up(request, model, names, _MAX_STATES), EXPLORER)
     except (GaveUp, MemoryError):
         return replace(result, is_cut_short=True)
     except (ModelFault, ModelMistake):

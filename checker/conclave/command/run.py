@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
+from conclave.checking.asking.log import recording
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
@@ -65,6 +66,7 @@ def add_to(commands: Subcommands) -> None:
     )
     _add_engine_options(command)
 
+    command.add_argument("--plan", action="store_true", help="list the searches of the check, with states and times")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"
@@ -121,6 +123,16 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
+    with recording() as entries:
+        status = _check(args)
+    if args.plan:
+        from conclave.command.show_plan import plan_table
+
+        print(f"\n{plan_table(entries)}", file=sys.stderr if args.json else sys.stdout)
+    return status
+
+
+def _check(args: argparse.Namespace) -> int:
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
@@ -164,7 +176,7 @@ def run(args: argparse.Namespace) -> int:
             is_bounded=args.bounded,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
-            may_scout=True,
+            may_fork=True,
         )
         result = with_idle_parameters(run_engine(request, args.engine or AUTO))
 

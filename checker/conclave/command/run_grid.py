@@ -28,7 +28,7 @@ from conclave.semantics.requests.memory_limit import default_memory, parse_memor
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome
 
-_ABOUT_ONE_RUN = ("all", "diagram", "debug", "save", "show", "hide")
+_ABOUT_ONE_RUN = ("plan", "all", "diagram", "debug", "save", "show", "hide")
 _MAX_NAMED = 3
 """Of more cells than this with one remark, the others are counted."""
 

@@ -69,11 +69,11 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
 
 
 def test_a_verdict_that_is_withdrawn_earns_no_credit(monkeypatch) -> None:
-    def withdraw(_, run: Run, scout) -> Run:
+    def withdraw(_, run: Run, background) -> Run:
         return withheld(run, Stop(Cause.HORIZON, "doubtful"), lambda verdict: verdict.property == "ends")
 
     only(monkeypatch, "bdd")
-    monkeypatch.setattr("conclave.checking.run_engine.revise_beyond_horizon", withdraw)
+    monkeypatch.setattr("conclave.checking.beyond.revision.revise_beyond_horizon", withdraw)
     credits = [note for note in run_engine(request(["in range", "ends"]), "auto").notes if "decided by" in note]
     assert any("in range" in note for note in credits)
     assert not any("ends" in note.partition(":")[0] for note in credits)

@@ -52,7 +52,7 @@ def test_a_subclass_may_choose_the_timing():
 
 @pytest.mark.middle
 def test_too_many_states_are_sampled(monkeypatch):
-    monkeypatch.setattr("conclave.checking.timing.rivals.SEARCH_SHARE", 0)
+    monkeypatch.setattr("conclave.checking.asking.follow_up.SEARCH_SHARE", 0)
     assert check(Raft, quorum=1, properties="uniqueness", seconds=600).violated
 
 

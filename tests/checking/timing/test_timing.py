@@ -116,7 +116,7 @@ def test_two_early_timeouts_are_covered_if_three_have_too_many_states(monkeypatc
 
 
 def test_a_search_that_runs_out_of_time_leaves_the_smaller_bound(monkeypatch):
-    monkeypatch.setattr("conclave.checking.timing.more_early_timeouts.SEARCH_SHARE", 0)
+    monkeypatch.setattr("conclave.checking.asking.follow_up.SEARCH_SHARE", 0)
     verdict = check(Impatient, patience=100_000, seconds=1000).verdict("uniqueness")
     assert verdict.outcome is Outcome.HOLDS and timing_of(verdict) == ["runs with at most 1 early timeout"]
 

@@ -10,6 +10,5 @@ in which terms grow forever, so such verdicts are tested on two copies of the mo
   violations. ``induction.py`` proves that a loop with growing numbers repeats forever, and ``findings.py`` makes a
   verdict of a run, unless that is due to the end of a range (``choices.py``, ``constant_bounds.py``).
 
-Start with ``revision.py``, the entry point, then read ``look.py``. To save time, both parts may run in other
-processes during the engine's search (``scout.py``, ``sending.py``, ``errands.py``).
+Start with ``revision.py``, the entry point, then read ``look.py``.
 """

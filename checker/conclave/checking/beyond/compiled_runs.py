@@ -3,15 +3,19 @@
 They only suggest runs. The interpreter repeats each one, and judges it like a walk of its own.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from random import Random
 
 from conclave.base.errors import ModelMistake
+from conclave.checking.asking.background import Job, key_of
+from conclave.checking.asking.log import logged
+from conclave.checking.beyond.lifting import lift_by
 from conclave.checking.beyond.stepper import OutOfWork
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind
+from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
@@ -21,15 +25,35 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state
 
+_ENGINE = "compiled walks"
+_ROOM = 8
+"""How far numbers may grow. Wider types take longer to compile."""
 _COMPILER_WORK = WORK_PER_SECOND // 2
 """A model that is harder to compile gets no such runs."""
 _STEPS = 400_000
+"""These take as long as the compilation. The row of KRaft in ``python -m benchmarks`` shows what more would cost."""
 _STEPS_PER_RUN = 120
 _START_STEPS = 30
 """Starting a run takes as long as this many steps."""
 
 
-def violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Iterator[tuple[str, Trace]]:
+def compiled_runs(model: Model, ranges: Mapping[str, int], names: Collection[str]) -> Job[dict[str, Trace]]:
+    """Return the job that looks for a violation of each named state property. ``ranges``: see ``lift``."""
+
+    def work() -> dict[str, Trace]:
+        lifted = lift_by(model, ranges, room=_ROOM, extra_capacity=0)
+        if lifted is None:
+            return {}
+        with logged(_ENGINE, model) as entry:
+            found = dict(_violating_runs(model, lifted, names))
+        entry.answer = "a violation" if found else "no violation"
+        return found
+
+    sizes = {**size_overrides(model), **ranges}
+    return Job(key_of(_ENGINE, model, frozenset(sizes.items()), frozenset(names)), model, work)
+
+
+def _violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Iterator[tuple[str, Trace]]:
     """Yield the named state properties that a run of ``lifted`` violates, each with that run."""
     properties = list(select_properties(lifted, list(names)).states)
     try:

@@ -11,10 +11,11 @@ from dataclasses import dataclass, field, replace
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.base.version import version_key
-from conclave.checking.beyond.errands import Census
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.asking.log import asking, call_engine
 from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.number_flow import Flow, countable_flows
-from conclave.checking.engine import engines
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.checking.verdicts.unknown import ran_out_of_memory
 from conclave.language.data.domains import Integer
@@ -22,6 +23,7 @@ from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, UNBOUNDE
 from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import RuleKind
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
@@ -31,6 +33,15 @@ from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
+
+_FEW_STATES = 50_000
+"""With more in the bounded model, the copy begins with a spread of 1. A wide one would rarely end within the limit."""
+_MIN_STATES = 400_000
+"""A copy of this size takes a second or two, so every check can afford it."""
+_SHARE = 0.2
+"""The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
+_FACTOR_IF_UNKNOWN = 10
+"""Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
 
 
 @dataclass(frozen=True)
@@ -71,10 +82,11 @@ class CountedCopy:
     """
 
     def __init__(
-        self, model: Model, census: Census, temporal: list[str], flows: Sequence[Flow], ranges: Collection[str]
+        self, bounded: Run, names: Collection[str], temporal: list[str], flows: Sequence[Flow], ranges: Collection[str]
     ) -> None:
+        model = bounded.model
         self._model = model
-        self._census = census
+        self._names = sorted(names)
         self._temporal = temporal
         self._slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
 
@@ -83,19 +95,26 @@ class CountedCopy:
         is_exact = not any(flow.is_omitted for flow in flows)
         self.blank = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced, is_exact=is_exact)
 
-        self._widest = INITIAL_SIZE - 1 if census.is_infinite else _largest_number(model, replaced)
-        self._spreads = list(_spreads(self._widest, census.is_large, bool(census.unknown)))
+        is_needed = bool(_unknown(bounded, names))
+        self._max_states = _state_limit(bounded, is_needed)
+        self._widest = INITIAL_SIZE - 1 if is_infinite(bounded) else _largest_number(model, replaced)
+        self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
         self.may_cover = is_exact and self._widest in self._spreads
 
-    def check(self, request: Request) -> Counted:
-        own = _own_request(request, self._census.max_states)
+    def start(self, request: Request, background: Background) -> None:
+        with suppress(ModelMistake):
+            background.start_search(self._question(request, self._spreads[0], self._names), check_with_sizing)
+
+    def check(self, request: Request, background: Background) -> Counted:
         found = self.blank
         for spread in self._spreads:
-            sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
-            run = _explore(own, self._model, sizes, [sorted(self._census.names), self._temporal])
+            try:
+                run = self._explore(request, spread, background)
+            except GaveUp as problem:
+                return replace(found, is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
             if run is None:
                 break
-            run = _without_needless_faults(own, run)
+            self._model = run.model  # a wider spread needs at least these sizes
             found = _with_results(found, run, is_widest=spread == self._widest)
             if run.interrupted or any(v.cause not in (None, Cause.HORIZON) for v in run.verdicts):
                 break
@@ -103,27 +122,59 @@ class CountedCopy:
                 break
         return found
 
+    def _question(self, request: Request, spread: int, names: Collection[str]) -> Request:
+        """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
+        sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
+        question = follow_up(request, resized(self._model, sizes), names, self._max_states)
+        return replace(question, budget=Budget(has_many_states=True))
 
-def counted_copy(request: Request, model: Model, census: Census) -> CountedCopy | None:
-    """Return the counted copy, if there is one and a temporal property may gain from it."""
-    temporal = [p.name for p, f in request.selection.temporal if p.name in census.unknown or not is_ctl(f)]
+    def _explore(self, request: Request, spread: int, background: Background) -> Run | None:
+        """Return None if the compiler refuses the copy."""
+        try:
+            question = self._question(request, spread, self._names)
+            return _without_needless_faults(question, background.search(question, check_with_sizing))
+        except ModelMistake:
+            if {*self._names} <= {NO_MODEL_ERROR.name, *self._temporal}:
+                return None
+        self._names = self._temporal  # an invariant may compare a term with a constant
+        return self._explore(request, spread, background)
+
+
+def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> CountedCopy | None:
+    """Return the counted copy, if there is one and a temporal property among ``names`` may gain from it."""
+    model = bounded.model
+    temporal = [p.name for p, f in request.selection.temporal if p.name in _unknown(bounded, names) or not is_ctl(f)]
     # In the copy, a step that only counts changes nothing, so no timeout would wait for it.
-    temporal = [name for name in temporal if name in census.names and name != NO_STARVED_TIMEOUT.name]
+    temporal = [name for name in temporal if name in names and name != NO_STARVED_TIMEOUT.name]
     if not temporal:
         return None
 
     lifted = lift(model, {})
     ranges = {} if lifted is None else extensible_ranges(lifted)
     flows = countable_flows(model, (name for name, size in ranges.items() if size == UNBOUNDED))
-    if not any(flow.is_bounded or census.is_infinite for flow in flows):
+    if not any(flow.is_bounded or is_infinite(bounded) for flow in flows):
         return None
-    return CountedCopy(model, census, temporal, flows, ranges)
+    return CountedCopy(bounded, names, temporal, flows, ranges)
 
 
-def _own_request(request: Request, max_states: int) -> Request:
-    """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
-    plain = Request(request.model, request.name, (), request.memory, request.deadline, request.threads)
-    return replace(plain, max_states=max_states, budget=Budget(has_many_states=True))
+def is_infinite(result: Run) -> bool:
+    return any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+
+
+def _unknown(bounded: Run, names: Collection[str]) -> list[str]:
+    return [v.property for v in bounded.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN]
+
+
+def _is_large(bounded: Run) -> bool:
+    figures = bounded.figures
+    return not is_infinite(bounded) and (figures is None or not figures.complete or figures.states > _FEW_STATES)
+
+
+def _state_limit(bounded: Run, is_needed: bool) -> int:
+    figures = bounded.figures
+    states = figures.states if figures is not None and (figures.complete or is_infinite(bounded)) else 0
+    limit = max(_MIN_STATES, int(_SHARE * states))
+    return _FACTOR_IF_UNKNOWN * limit if is_needed else limit
 
 
 def _largest_number(model: Model, ranges: Collection[str]) -> int:
@@ -138,14 +189,6 @@ def _spreads(widest: int, is_large: bool, is_needed: bool) -> Iterator[int]:
         if not is_needed:
             return
     yield widest
-
-
-def _explore(request: Request, model: Model, sizes: dict[str, int], selections: Sequence[list[str]]) -> Run | None:
-    """Check the first selection that the compiler accepts: an invariant may compare a term with a constant."""
-    for properties in dict.fromkeys(map(tuple, selections)):
-        with suppress(ModelMistake, GaveUp):
-            return check_with_sizing(replace(request, model=resized(model, sizes), properties=properties), EXPLORER)
-    return None
 
 
 def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
@@ -174,8 +217,8 @@ def _without_needless_faults(request: Request, run: Run) -> Run:
 
     faultless = resized(run.model, {})
     vars(faultless)["rules"] = tuple(rule for rule in faultless.rules if rule.kind is not RuleKind.FAULT)
-    with suppress(ModelMistake, GaveUp):  # a property may name a fault
-        other = engines()[EXPLORER].check(replace(request, model=faultless, properties=names))
+    with suppress(ModelMistake, GaveUp), asking("a loop without faults"):  # a property may name a fault
+        other = call_engine(replace(request, model=faultless, properties=names), EXPLORER)
         verdicts = tuple(other.violated.get(verdict.property, verdict) for verdict in run.verdicts)
         return replace(run, verdicts=verdicts, interrupted=other.interrupted)
     return run
@@ -195,7 +238,9 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
         notes.append(f"{', '.join(proved)}: proved beyond the horizon, too, {how}")
     if partly := [name for name in holding if name in unknown and name not in proved]:
         notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
-    return replace(result, verdicts=verdicts, notes=tuple(notes))
+    return replace(
+        result, verdicts=verdicts, notes=tuple(notes), proved_beyond=result.proved_beyond.union(counted.proved)
+    )
 
 
 def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:

@@ -9,32 +9,31 @@ The walks are a sample: they can overturn a verdict, but prove none. They are se
 clock, so the result is the same on every machine.
 """
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 from math import inf
 from random import Random
 
-from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
-from conclave.checking.beyond.chance import without_unsupported_chances
-from conclave.checking.beyond.counting import Counted, with_counted_verdicts
-from conclave.checking.beyond.errands import Sample, WalkReport
+from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
-from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
+from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift
 from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.sample import WALKS, Sample, WalkReport, walks_key
 from conclave.checking.beyond.schedules import Scheduler
-from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import Size, open_sizes
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
-from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Run, Verdict
@@ -42,75 +41,46 @@ from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.widened_model import embed_state, has_within
 
 _WORK = 20_000
-"""The steps that the search may execute."""
-_WORK_FOR_COUNTERS = 6_000
-"""Likewise if only spreads bound the model or its counted copy. A search has then covered the runs in which counters
-grow together.
+"""The steps that the walks may execute, in about a second. With fewer, they miss the rarer bugs of
+``tests/checking/beyond/``; more slow down the row of KRaft in ``python -m benchmarks``.
 """
+_WORK_FOR_COUNTERS = 6_000
+"""Likewise for a brief sample, which only has to try the runs in which counters drift apart."""
 _SETTLING_WORK = 6_000
-"""The further steps for runs that are fair to every step after their last fault."""
+"""For runs that are fair after their last fault. If they shared ``_WORK``, a large model would leave them none."""
 _REPORT_WORK = 10_000
-"""The steps for shortening a counterexample, and for finding a way out of its loop."""
+"""For each way of shortening a counterexample. With fewer, it keeps needless steps."""
 _RESERVE = 0.5
-"""The share of the remaining steps that one attempt at a loop leaves to the other searches."""
-_COMPILED_ROOM = 8
-"""How far numbers may grow in compiled runs. Wider types take longer to compile."""
+"""The share of the remaining steps that one attempt at a loop leaves, so that it cannot starve the other searches."""
 _NEAR = 20
+"""Most walks get this far. To a bound that is further away, they follow the way that an earlier walk has found."""
 _MAX_BACKTRACK = 8
+"""They leave that way up to so many steps before its end, which may be a dead end."""
 _MAX_DISTANCE = 1000
+"""Each walk inspects that way again, so a longer one would use up the work."""
 _MAX_WALKS = 400
-"""Counted from the last walk that came closer to a bound."""
+"""Since the last walk that came closer to a bound. This ends a tiny model, whose known steps cost almost no work."""
 _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
+"""Short walks try many beginnings, and long ones reach large numbers."""
 _SETTLING_WALKS = 40
 _SETTLING_STEPS = 300
+"""Enough for several elections, so that a loop of them can close."""
 _SETTLING_LOOPS = 3
 """The first loops of a walk may still differ from the later ones, in how their numbers compare."""
 _DISTURBANCES = (1, 0, 2, 1, 3)
+"""The faults in successive walks. One comes first, since a large model has work for few walks."""
 _STEPS_BEFORE_DISTURBANCE = (0, 2, 6, 40, 40)
+"""A fault comes at the start, during the first election, or after it."""
 
 
 class _Obstacle(Exception):
     """No walk can be taken. The message says why."""
 
 
-def look_beyond(
-    result: Run, names: Collection[str], counted: Counted | None = None, scouts: Scouts | None = None
-) -> Run:
-    """Return ``result`` with other verdicts for those of the named properties that are decided beyond the horizon."""
-    counted = counted or Counted()
-    names = [name for name in names if name not in counted.proved]
-    if names:
-        is_covered = {*names} <= {*counted.holding, *counted.counterexamples}
-        sample = sample_for(result, names, counted.ranges, is_covered)
-        result = _look_for_violations(result, sample, counted, (scouts or Scouts()).walks)
-    return with_counted_verdicts(without_unsupported_chances(result, counted), counted)
-
-
-def sample_for(result: Run, names: Collection[str], ranges: Mapping[str, int], is_covered: bool) -> Sample:
-    """is_covered: whether the counted copy has decided all these properties."""
-    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    return Sample(tuple(names), ranges, is_brief=is_covered or is_infinite or not has_within(result.model))
-
-
-def try_sample(model: Model, sample: Sample) -> WalkReport:
-    """Take the walks in the interpreter, and say only how they end."""
+def look_beyond(result: Run, sample: Sample, counted: Counted, background: Background) -> Run:
+    """Return ``result`` with other verdicts for the properties of the sample that fail beyond the horizon."""
     try:
-        search = _walked(model, sample, Counted())
-    except _Obstacle:
-        return WalkReport(is_clear=False, is_out_of_work=False, ranges={}, exceeded={})
-    return WalkReport(not search.has_found, search.is_out_of_work, search.ranges, search.exceeded)
-
-
-def _look_for_violations(result: Run, sample: Sample, counted: Counted, scout: Scout[Sample, WalkReport]) -> Run:
-    try:
-        search = None
-        if scout.is_on(sample) and not counted.counterexamples:
-            search = _after_scout(result.model, sample, scout)
-        scout.stop()
-        if search is None:
-            search = _walked(result.model, sample, counted)
-            if search.is_out_of_work:
-                search.run_compiled()
+        search = _searched(result.model, sample, counted, background)
     except _Obstacle as obstacle:
         return _untested(result, str(obstacle))
 
@@ -118,41 +88,64 @@ def _look_for_violations(result: Run, sample: Sample, counted: Counted, scout: S
     return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
 
 
-def _after_scout(model: Model, sample: Sample, scout: Scout[Sample, WalkReport]) -> "_Search | None":
-    """Return a search that has taken only the compiled runs, or None if it has to repeat the scout's walks."""
-    if not scout.is_back:  # use the time for what the usual report calls for
-        usual = WalkReport(is_clear=True, is_out_of_work=True, ranges=sample.ranges, exceeded={})
-        search = _after_report(model, sample, usual)
-        if _clear_report(model, scout) == usual:
-            return search
-
-    report = _clear_report(model, scout)
-    return None if report is None else _after_report(model, sample, report)
+def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
+    """Take the walks in the interpreter. Return None if they meet a counterexample or an obstacle."""
+    with suppress(_Obstacle):
+        search = _walked(model, sample, Counted())
+        if not search.has_found:
+            return WalkReport(search.is_out_of_work, search.ranges, search.exceeded)
+    return None
 
 
-def _clear_report(model: Model, scout: Scout[Sample, WalkReport]) -> WalkReport | None:
-    """Return the report if the walks have found nothing, and would get no further with the sizes of ``model``."""
-    report = scout.wait()
-    if report is None or not report.is_clear:
-        return None
-    if not report.exceeded:
-        return report
+def start_compiled_runs(model: Model, sample: Sample, background: Background) -> None:
+    names = [prop.name for prop in _state_properties(model, sample)]
+    if names and has_within(model):
+        from conclave.checking.beyond.compiled_runs import compiled_runs
 
-    lifted = lift(model, report.ranges)
-    if lifted is None or any(open_sizes(lifted)[size] > value for size, value in report.exceeded.items()):
-        return None
-    return report._replace(exceeded={})
+        background.start(compiled_runs(model, sample.ranges, names))
 
 
-def _after_report(model: Model, sample: Sample, report: WalkReport) -> "_Search":
-    sample = sample._replace(ranges=report.ranges)
-    search = _Search(model, Stepper(_lifted(model, sample), Work(inf), ()), sample)
-    if report.is_out_of_work:
-        search.run_compiled()
+def _searched(model: Model, sample: Sample, counted: Counted, background: Background) -> "_Search":
+    walks = walks_key(model, sample)
+    if background.is_available and not background.has_answered(walks):  # else there is nothing to do meanwhile
+        start_compiled_runs(model, sample, background)
+
+    report: WalkReport | None = None if counted.counterexamples else background.answer(walks)
+    if report is not None and _had_enough_room(model, report):
+        sample = sample._replace(ranges=report.ranges)
+        search = _Search(model, Stepper(_lifted(model, sample), Work(inf), ()), sample)
+        has_more_states = report.is_out_of_work
+    else:
+        search = _walked(model, sample, counted)
+        has_more_states = search.is_out_of_work
+
+    if has_more_states:
+        search.run_compiled(background)
     return search
 
 
+def _had_enough_room(model: Model, report: WalkReport) -> bool:
+    """Return whether the walks would get no further with the sizes that the search has found meanwhile."""
+    if not report.exceeded:
+        return True
+    lifted = lift(model, report.ranges)
+    return lifted is not None and all(open_sizes(lifted)[size] <= value for size, value in report.exceeded.items())
+
+
+def _state_properties(model: Model, sample: Sample) -> list[Property]:
+    """The abstract model of a refinement keeps its own bounds."""
+    states = select_properties(model, list(sample.names)).states
+    return [prop for prop in states if not prop.is_witness and not isinstance(prop.function, Refinement)]
+
+
 def _walked(model: Model, sample: Sample, counted: Counted) -> "_Search":
+    with logged(WALKS, model) as entry:
+        search = _walked_with_room(model, sample, counted)
+    entry.answer = "a violation" if search.has_found else "no violation"
+    return search
+
+
+def _walked_with_room(model: Model, sample: Sample, counted: Counted) -> "_Search":
     """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
     work = Work(_WORK_FOR_COUNTERS if sample.is_brief else _WORK)
     lifted = _lifted(model, sample)
@@ -203,8 +196,7 @@ class _Search:
         self.notes: tuple[str, ...] = ()
 
         selection = select_properties(stepper.model, list(sample.names))
-        # The abstract model of a refinement keeps its own bounds.
-        states = [p for p in selection.states if not p.is_witness and not isinstance(p.function, Refinement)]
+        states = _state_properties(stepper.model, sample)
         if selection.errors:
             states.append(NO_MODEL_ERROR)
         self._safety: dict[str, ViolationSearch] = {prop.name: BadStateSearch(stepper, prop) for prop in states}
@@ -297,19 +289,18 @@ class _Search:
             for search in searches:
                 search.examine_fair(walk, start)
 
-    def run_compiled(self) -> None:
+    def run_compiled(self, background: Background) -> None:
         """Go on in machine code."""
         work = self._stepper.work
         names = {name for name in self._state_properties if self._safety[name].found is None}
         if not names or not has_within(self._model):
             return
-        lifted = lift_by(self._model, self.ranges, room=_COMPILED_ROOM, extra_capacity=0)
-        if lifted is None:
-            return
 
-        from conclave.checking.beyond.compiled_runs import violating_runs
+        from conclave.checking.beyond.compiled_runs import compiled_runs
 
-        for name, trace in violating_runs(self._model, lifted, names):
+        job = compiled_runs(self._model, self.ranges, names)
+        found = background.answer(job.key)
+        for name, trace in (job.work() if found is None else found).items():
             work.steps = _REPORT_WORK
             with suppress(OutOfWork):
                 self._safety[name].inspect(self._stepper.repeat(trace))

@@ -2,90 +2,155 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
-from conclave.base.stack import call_on_large_stack
-from conclave.checking.beyond.errands import census_of
-from conclave.checking.beyond.scout import Scouts
-from conclave.checking.beyond.sending import report_on_copy, send_on_walks
+from conclave.checking.asking.background import Background, Job
+from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
+from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
 from conclave.checking.verdicts.unknown import remedy_for, with_memory_note
+from conclave.language.classes.bytecode import is_user_class
+from conclave.language.formulas.formula import atoms_of, is_ctl
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.notes import CertificateNote
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted
 
-_GRACE_SECONDS = 2.0
-"""Time for looking beyond the horizon if an engine has used up the time limit on other properties."""
+
+def may_look_beyond(request: Request) -> bool:
+    """Only a model with rules of its own can be lifted."""
+    return not request.is_bounded and Traits.of(request.model).has_editable_rules
 
 
-def revise_beyond_horizon(request: Request, result: Run, scouts: Scouts | None = None) -> Run:
-    with scouts or Scouts(request) as own:
-        return _without_refuted_certificates(result, _look_beyond(request, result, own))
-
-
-def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
-    """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
-    if request.is_bounded or not Traits.of(result.model).has_editable_rules:
+def revise_beyond_horizon(request: Request, result: Run, background: Background, is_brief: bool = False) -> Run:
+    """Test what holds up to the horizon on runs beyond it. ``is_brief``: an earlier question allows a brief sample."""
+    names = _names_to_test(request, result)
+    if not names or not may_look_beyond(request):
         return result
+    marked = replace(result, looked_beyond=result.looked_beyond.union(names))
+    return _without_refuted_certificates(result, _look_beyond(request, marked, names, background, is_brief))
+
+
+def start_first_walks(request: Request, background: Background) -> None:
+    """Take the walks beside the first question, on the guess that every property holds up to the horizon."""
+    if background.is_available and _expects_walks(request):
+        sample = Sample(_testable(request), {}, is_brief=not has_within(request.model))
+        background.start(Job(walks_key(request.model, sample), request.model, partial(_first_walks, request, sample)))
+
+
+def start_counted_search(request: Request, of_states: Run, background: Background) -> None:
+    """Search the counted copy while the temporal properties of the bounded model are being decided."""
+    temporal = [prop.name for prop, _ in request.selection.temporal]
+    names = _names_to_test(request, of_states)
+    if not names or not temporal or of_states.violated:  # a violation mostly refutes the temporal properties, too
+        return
+    from conclave.checking.beyond.counting import counted_copy
+
+    if copy := counted_copy(request, of_states, [*names, *temporal]):
+        copy.start(request, background)
+
+
+def _expects_walks(request: Request) -> bool:
+    model = request.model
+    if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
+        return False
+    if has_within(model):  # for LTL the counted copy comes first, and may leave nothing to sample
+        return all(is_ctl(formula) for _, formula in request.selection.temporal)
+    return bool(model.counting)
+
+
+def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
+    """These walks are ahead of the compiler, so they must not execute a call that it may refuse."""
+    from conclave.checking.beyond.look import report_on_walks
+    from conclave.engines.liveness.resolve import resolve_atoms
+    from conclave.semantics.compiler.checks import may_interpret_first
+    from conclave.semantics.traces.step_properties import EveryStep
+
+    model = request.model
+    functions = [prop.function for prop in request.selection.states]
+    predicates = [function.method if isinstance(function, EveryStep) else function for function in functions]
+    for _, formula in request.selection.temporal:
+        atoms = atoms_of(resolve_atoms(model, formula)).values()
+        predicates += [atom.predicate for atom in atoms if atom.predicate is not None]
+    return report_on_walks(model, sample) if may_interpret_first(model, predicates) else None
+
+
+def _testable(request: Request) -> tuple[str, ...]:
+    states = (prop.name for prop in request.selection.states if not prop.is_witness)
+    return NO_MODEL_ERROR.name, *states, *(prop.name for prop, _ in request.selection.temporal)
+
+
+def _names_to_test(request: Request, result: Run) -> list[str]:
     names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
     temporal = {prop.name for prop, _ in request.selection.temporal}
     names += [v.property for v in result.verdicts if v.cause is Cause.UNBOUNDED and v.property in temporal]
-    names = [name for name in names if name not in result.looked_beyond]
-    if not names:
-        return result
-    result = replace(result, looked_beyond=result.looked_beyond.union(names))
+    return [name for name in names if name not in result.looked_beyond]
 
-    from conclave.checking.beyond.look import look_beyond
 
-    counted = call_on_large_stack(lambda: _check_counted(request, result, names, scouts))
-    result = replace(result, interrupted=result.interrupted or counted.is_interrupted)
-    result = replace(
-        result, is_cut_short=result.is_cut_short or counted.is_cut_short or request.deadline.remaining == 0
-    )
+def _look_beyond(request: Request, result: Run, names: list[str], background: Background, is_brief: bool) -> Run:
+    from conclave.checking.beyond.chance import without_unsupported_chances
+    from conclave.checking.beyond.counting import with_counted_verdicts
+
+    counted = _check_counted(request, result, names, background)
+    is_cut_short = result.is_cut_short or counted.is_cut_short or request.deadline.remaining == 0
+    result = replace(result, interrupted=result.interrupted or counted.is_interrupted, is_cut_short=is_cut_short)
     if counted.lacked_memory:
         result = with_memory_note(result, request, "the search beyond the horizon")
-    remaining = 0.0 if result.interrupted else request.deadline.remaining
-    limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
-    try:
-        with interruptible(limit):
-            return call_on_large_stack(lambda: look_beyond(result, names, counted, scouts))
-    except GaveUp as problem:
-        reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
-        stop = Stop(problem.cause, reason)
-        result = withheld(result, stop, lambda verdict: verdict.property in names and verdict.outcome is Outcome.HOLDS)
-        return replace(result, interrupted=result.interrupted or limit.is_interrupted)
+
+    if unproved := [name for name in names if name not in counted.proved]:
+        from conclave.checking.beyond.look import look_beyond
+
+        is_covered = {*unproved} <= {*counted.holding, *counted.counterexamples}
+        sample = _sample(request, result, unproved, counted, is_brief or is_covered)
+        limit = Deadline(GRACE_SECONDS) if result.interrupted else with_grace(request.deadline)
+        try:
+            with interruptible(limit):
+                result = look_beyond(result, sample, counted, background)
+        except GaveUp as problem:
+            result = _untested(result, names, problem.cause)
+            return replace(result, interrupted=result.interrupted or limit.is_interrupted)
+    return with_counted_verdicts(without_unsupported_chances(result, counted), counted)
 
 
-def _check_counted(request: Request, result: Run, names: list[str], scouts: Scouts) -> Counted:
+def _untested(result: Run, names: Collection[str], cause: Cause) -> Run:
+    stop = Stop(cause, f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(cause)}")
+    return withheld(result, stop, lambda verdict: verdict.property in names and verdict.outcome is Outcome.HOLDS)
+
+
+def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:
+    """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
+    from conclave.checking.beyond.counting import is_infinite
+
+    tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
+    return Sample(tested, counted.ranges, is_brief=is_covered or is_infinite(result) or not has_within(result.model))
+
+
+def _check_counted(request: Request, result: Run, names: list[str], background: Background) -> Counted:
     from conclave.checking.beyond.counting import Counted, counted_copy
-    from conclave.checking.beyond.look import sample_for
 
-    figures = result.figures
-    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    states = figures.states if figures is not None and (figures.complete or is_infinite) else None
-    unknown = [v.property for v in result.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN]
-    census = census_of(result.model, names, states, unknown, is_infinite)
-    scouts.set_paused(False)
-    if not scouts.counted.is_on(census):
-        scouts.counted.stop()
     if result.interrupted or request.deadline.remaining == 0:
         return Counted()
-
-    copy = counted_copy(request, result.model, census)
+    copy = counted_copy(request, result, names)
     if copy is None:
         return Counted()
 
-    send_on_walks(scouts, result.model, sample_for(result, names, copy.blank.ranges, copy.may_cover))
-    try:
-        return report_on_copy(scouts, request) or copy.check(request)
-    except GaveUp as problem:
-        return replace(copy.blank, is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
+    if not copy.may_cover:  # else the search decides which walks are needed, if any
+        from conclave.checking.beyond.look import report_on_walks
+
+        sample = _sample(request, result, names, copy.blank, is_covered=False)
+        background.start(
+            Job(walks_key(result.model, sample), result.model, partial(report_on_walks, result.model, sample))
+        )
+    return copy.check(request, background)
 
 
 def _without_refuted_certificates(bounded: Run, result: Run) -> Run:

@@ -14,7 +14,7 @@ from math import perm
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import engines
+from conclave.checking.asking.log import call_engine
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import with_room_for_nodes, with_sampled_sizes
 from conclave.checking.verdicts.unknown import stop_with_remedy
@@ -265,7 +265,7 @@ class _SizeSearch:
     def _search(self, model: Model, engine: str = "", **changes: object) -> Run:
         report = None if self._request.on_verdict is None else self._report
         request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
-        result = engines()[engine or self._engine].check(request)
+        result = call_engine(request, engine or self._engine)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         return result
 

@@ -4,48 +4,53 @@ Any timing is tried first. If that has too many states, a bound is covered, and 
 these searches, so without ``--seconds`` their results are the same on every machine.
 """
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, time_limit
+from conclave.base.deadline import Cause, GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.numerals import plural
-from conclave.checking.questions import FIRST_BUDGET, Question, further_questions
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
+from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
 from conclave.checking.verdicts.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 _MAX_STATES = 1_000_000
+"""A second or two, which a model with too many states loses. The tutorial's vote with a crash needs a third of it."""
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _FEW_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
-SAMPLED_RUNS = 2_000
-SEARCH_SHARE = 0.6
-"""The share of the remaining time after which the searches give way to the sample."""
-GRACE_SECONDS = 2.0
-"""Time for the sample if an engine has used up the time limit on other properties."""
 _SAMPLED = "runs with more early timeouts were sampled"
 _TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
 
-Check = Callable[[Request, str], Run]
+
+def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Background) -> None:
+    names = _holding_properties(request, of_states)
+    if _has_few_states(of_states):
+        names += [prop.name for prop, _ in request.selection.temporal]
+    if not names or not _may_fit(of_states, FIRST_BUDGET + 1):
+        return
+
+    model = with_sizes_of(of_states.model, further_questions(request.model)[0].model)
+    background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), ask)
 
 
-def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tuple[Run, dict[str, int]]:
+def check_more_early_timeouts(
+    request: Request, result: Run, ask: Ask, background: Background
+) -> tuple[Run, dict[str, int]]:
     """Return the revised result, and for each property that it has checked again the budget that is covered."""
-    questions = further_questions(request.model, request.is_bounded)
-    if not questions:
-        return result, {}
-
-    search = _Search(request, check, _holding_properties(request, result), _undecided_properties(request, result))
+    search = _Search(request, result, ask, background)
     stop = None
     try:
-        search.run(result, questions)
+        search.run()
     except GaveUp as problem:
         reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(problem.cause)}"
         stop = Stop(problem.cause, f"{reason}, or write early_timeouts=1")
@@ -79,10 +84,14 @@ def _witnesses(request: Request) -> set[str]:
     return {prop.name for prop in request.selection.states if prop.is_witness}
 
 
+def _has_few_states(result: Run) -> bool:
+    return result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES
+
+
 def _holding_properties(request: Request, result: Run) -> list[str]:
     """Return those for which no run is known, though all were tried. A proof for every n is about any timing."""
     names = {NO_MODEL_ERROR.name, *(prop.name for prop in request.selection.states)}
-    if result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES:
+    if _has_few_states(result):
         names |= {prop.name for prop, _ in request.selection.temporal}
     holding = (verdict for verdict in result.verdicts if _rules_out_runs(request, verdict))
     return [v.property for v in holding if v.property in names and v.extent.method is not Method.EVERY_N]
@@ -108,64 +117,65 @@ def _may_fit(first: Run, budget: int) -> bool:
 class _Search:
     """The searches with larger budgets. ``open`` has the properties that hold so far, but not under any timing."""
 
-    def __init__(self, request: Request, check: Check, names: Collection[str], undecided: Collection[str]) -> None:
+    def __init__(self, request: Request, first: Run, ask: Ask, background: Background) -> None:
         self._request = request
-        self._check = check
-        self._undecided = undecided
-        self.open = list(names)
+        self._first = first
+        self._ask_engine = ask
+        self._background = background
+        self._sized = first.model
+        self.open = _holding_properties(request, first)
         self.obstacle = _TOO_LARGE
         """The note on why the open properties were only sampled."""
         self.decided: dict[str, Verdict] = {}
-        self.covered = dict.fromkeys(names, FIRST_BUDGET)
+        self.covered = dict.fromkeys(self.open, FIRST_BUDGET)
         self.is_cut_short = False
         self.lacked_memory = False
         self.largest: Run | None = None
         """The complete search with the most early timeouts."""
 
-    def run(self, first: Run, questions: Sequence[Question]) -> None:
+    def run(self) -> None:
         """Raise ``GaveUp`` if not even the sample is taken."""
-        if first.interrupted:
+        if self._first.interrupted:
             raise Interrupted("interrupted")
 
-        widest, *fallbacks, sample = questions
-        remaining = self._request.deadline.remaining
-        if _may_fit(first, 2):
-            deadline = Deadline(None if remaining is None else SEARCH_SHARE * remaining)
-            try:
-                self._ask(widest, deadline)
-                self._cover_a_bound(first, fallbacks, deadline)
-            except OutOfTime:  # the verdicts then name a smaller bound
-                self.is_cut_short = True
+        *searches, sample = further_questions(self._request.model)
+        limited = as_search(self._request)
+        try:
+            for question in filter(self._is_worth_a_search, searches):
+                self._ask(question, self._request_for(question, limited, self.open))
+        except OutOfTime:  # the verdicts then name a smaller bound
+            self.is_cut_short = True
 
         temporal = {prop.name for prop, _ in self._request.selection.temporal}
         self.open = [name for name in self.open if name not in temporal]
-        remaining = self._request.deadline.remaining
-        self._ask(sample, Deadline(None if remaining is None else remaining + GRACE_SECONDS))
+        if names := [*self.open, *_undecided_properties(self._request, self._first)]:
+            self._ask(sample, as_sample(self._request_for(sample, self._request, names)))
 
-    def _cover_a_bound(self, first: Run, questions: Sequence[Question], deadline: Deadline) -> None:
-        """Cover the largest budget whose search ends."""
-        for question in questions:
-            if _may_fit(first, question.budget) and any(self.covered[name] == FIRST_BUDGET for name in self.open):
-                self._ask(question, deadline)
+    def _is_worth_a_search(self, question: TimingQuestion) -> bool:
+        """An unlimited budget needs no counter, so it often has no more states than the smallest bound."""
+        budget = FIRST_BUDGET + 1 if question.budget == UNLIMITED else question.budget
+        return _may_fit(self._first, budget) and any(self.covered[name] == FIRST_BUDGET for name in self.open)
 
-    def _ask(self, question: Question, deadline: Deadline) -> None:
-        names = [*self.open, *self._undecided] if question.is_sample else self.open
-        if not names:
-            return
+    def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
+        request = follow_up(limits, with_sizes_of(self._sized, question.model), names, _MAX_STATES)
+        return replace(request, on_progress=limits.on_progress, budget=limits.budget)
 
-        request = replace(
-            self._request,
-            model=question.model,
-            properties=tuple(names),
-            deadline=deadline,
-            options={RUNS.name: SAMPLED_RUNS} if question.is_sample else {},
-            max_states=_MAX_STATES,
-            on_verdict=None,
-            on_partial_result=None,
-        )
+    def _answer(self, question: TimingQuestion, request: Request) -> Run:
+        if question.is_sample:
+            return self._ask_engine(request, question.engine)
+        found = self._background.search(request, self._ask_engine)
+        if not any(verdict.cause is Cause.UNBOUNDED for verdict in found.verdicts):
+            self._sized = found.model
+
+        # What the counted copy has proved does not depend on how large the numbers are, only on how far apart.
+        is_brief = not request.selection.temporal and {*request.properties} <= self._first.proved_beyond
+        return revise_beyond_horizon(request, found, self._background, is_brief)
+
+    def _ask(self, question: TimingQuestion, request: Request) -> None:
+        deadline = request.deadline
         deadline.check_time()
         with time_limit(deadline):
-            found = self._check(request, question.engine)
+            found = self._answer(question, request)
         self.is_cut_short |= found.lacked_resources
         self.lacked_memory |= ran_out_of_memory(found)
         if self.largest is None and found.figures is not None and found.figures.complete:

@@ -6,23 +6,23 @@ A violation replaces the verdict. A *holds* keeps its scope and its states, and 
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfTime, time_limit
+from conclave.base.deadline import GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.timing.more_early_timeouts import GRACE_SECONDS, SAMPLED_RUNS, SEARCH_SHARE, Check
+from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
+"""Under a second, which a synchronous model with many nodes loses in every check, as in ``benchmarks.default``."""
 
 
-def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
+def check_with_rivals(request: Request, result: Run, ask: Ask) -> Run:
     model = request.model
     invariants = {prop.name for prop in request.selection.states if prop.scope is Scope.ALWAYS and not prop.is_witness}
     invariants.add(NO_MODEL_ERROR.name)
@@ -35,11 +35,11 @@ def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
         return result
 
     competing = f"competing candidates ({_timing(rivals)})"
-    quiet = replace(request, on_verdict=None, on_partial_result=None, options={}, max_states=_MAX_STATES)
+    question = follow_up(request, with_sizes_of(result.model, rivals), names, _MAX_STATES)
     try:
         if result.interrupted:
             raise Interrupted("interrupted")
-        found = _search(replace(quiet, model=rivals, properties=names), check)
+        found = _search(replace(question, on_progress=request.on_progress, budget=request.budget), ask)
     except GaveUp as problem:
         reason = f"{competing} were not tried; {remedy_for(problem.cause)}, or write {_timing(model)}"
         result = replace(result, interrupted=isinstance(problem, Interrupted))
@@ -61,24 +61,21 @@ def check_with_rivals(request: Request, result: Run, check: Check) -> Run:
     return replace(result, verdicts=tuple(verdicts.values()), notes=(*result.notes, note), is_cut_short=is_cut_short)
 
 
-def _search(request: Request, check: Check) -> Run:
+def _search(request: Request, ask: Ask) -> Run:
     """Explore, and sample if that does not end. Raise ``GaveUp`` if not even the sample is taken."""
-    remaining = request.deadline.remaining
     with suppress(OutOfTime):
-        found = _ask(request, EXPLORER, None if remaining is None else SEARCH_SHARE * remaining, check)
+        found = _ask_in_time(as_search(request), EXPLORER, ask)
         if found.holds or _failures(found):
             return found
-
-    remaining = request.deadline.remaining
-    sample = replace(request, options={RUNS.name: SAMPLED_RUNS})
-    return _ask(sample, SIMULATE, None if remaining is None else remaining + GRACE_SECONDS, check)
+        request = replace(request, model=with_sizes_of(found.model, request.model))
+    return _ask_in_time(as_sample(request), SIMULATE, ask)
 
 
-def _ask(request: Request, engine: str, seconds: float | None, check: Check) -> Run:
-    deadline = Deadline(seconds)
+def _ask_in_time(request: Request, engine: str, ask: Ask) -> Run:
+    deadline = request.deadline
     deadline.check_time()
     with time_limit(deadline):
-        found = check(replace(request, deadline=deadline), engine)
+        found = ask(request, engine)
     if not _failures(found):
         deadline.check_time()
         if found.interrupted:

@@ -4,11 +4,14 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, time_limit
+from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import ModelMistake
+from conclave.checking.asking.follow_up import Ask, follow_up, with_grace, with_sizes_of
 from conclave.language.data.sizes import resized
+from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.rules import Timing
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
 from conclave.semantics.requests.request import Request
@@ -16,7 +19,7 @@ from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.scope_text import Method, belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, describe_starvation
 
@@ -26,11 +29,12 @@ NONE_STARVES = Assumption(
 )
 
 _MAX_STATES = 300_000
+"""A second or two with the state graph. A larger model is sampled, and its verdicts name ``NONE_STARVES``."""
 _RUNS = 500
-_GRACE_SECONDS = 2.0
-"""Time for the search if an engine has used up the time limit."""
+"""Each run is searched for a loop, which costs far more than taking it."""
 
-Check = Callable[[Request, str], Run]
+Look = Callable[[Request, Run], Run]
+"""Revises a result by runs beyond the horizon."""
 
 
 def without_starving_loops(result: Run) -> Run:
@@ -49,7 +53,7 @@ def starved(verdict: Verdict) -> Verdict:
     return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason))
 
 
-def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int], check: Check) -> Run:
+def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int], ask: Ask, look: Look) -> Run:
     """Withhold the verdicts about all runs if a timeout can starve, since what follows it is missing from them.
 
     covered: the budgets of early timeouts that are larger than the model's. Without a limit, no timeout has to wait.
@@ -58,13 +62,19 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
     assert own is not None
     budgets = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
     budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}
-    if not budgets or _is_ruled_out(request, result):
+    proofs = _proofs_against_starvation(request, result)
+    if not budgets or (proofs and _covers_all_runs(request, result, proofs, max(budgets.values()))):
         return result
 
     found = next((verdict for verdict in result.verdicts if describe_starvation(verdict.trace)), None)
     if found is None and not result.interrupted:
-        model = with_early_timeouts(request.model, max(budgets.values()))
-        found = search_starvation(replace(request, model=model), check)
+        budget = max(budgets.values())
+        question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
+        same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
+        if same and not _may_wait_for_counting(request.model):  # the proof may come from the counted copy
+            found = _look_beyond(question, same[0], look)
+        else:
+            found = search_starvation(question, ask)
 
     if found is not None and shows_starvation(found):
         return replace(
@@ -76,21 +86,25 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
     return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
 
 
-def search_starvation(request: Request, check: Check) -> Verdict | None:
+def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     """Search all runs for one that starves a timeout, or else a sample. Return None if the time ends."""
     name = NO_STARVED_TIMEOUT.name
-    remaining = request.deadline.remaining
-    deadline = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
-    model = resized(request.model, {LASTING_FAULTS: 1})
-    search = Request(model, request.name, [name], request.memory, deadline, request.threads)
-    search = replace(search, max_states=_MAX_STATES, is_bounded=request.is_bounded)
-    with suppress(GaveUp, MemoryError, ModelMistake), time_limit(deadline):  # a prover may accept a larger model
-        found = check(search, EXPLORER).verdict(name)
+    search = follow_up(request, resized(request.model, {LASTING_FAULTS: 1}), [name], _MAX_STATES)
+    search = replace(search, deadline=with_grace(request.deadline))
+    with suppress(GaveUp, MemoryError, ModelMistake), time_limit(search.deadline):  # a prover may accept a larger model
+        found = ask(search, EXPLORER).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
             return found
-        sampled = check(replace(search, options={RUNS.name: _RUNS}), SIMULATE).verdict(name)
+        sampled = ask(replace(search, options={RUNS.name: _RUNS}), SIMULATE).verdict(name)
         return sampled if shows_starvation(sampled) else found
     return None
+
+
+def _look_beyond(request: Request, proof: Verdict, look: Look) -> Verdict:
+    """Up to the horizon, the proof of another property has the answer already."""
+    name = NO_STARVED_TIMEOUT.name
+    known = Run(request.model, request.name, {}, (replace(proof, property=name),))
+    return look(follow_up(request, request.model, [name]), known).verdict(name)
 
 
 def shows_starvation(found: Verdict) -> bool:
@@ -113,10 +127,25 @@ def _is_about_all_runs(verdict: Verdict) -> bool:
     return is_decided and verdict.trace is None and verdict.extent.method is not Method.EVERY_N
 
 
-def _is_ruled_out(request: Request, result: Run) -> bool:
-    """Some engines show ``none_starves`` along with a temporal property, but a bound or a repair may end the loop."""
+def _proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
+    """Some engines show ``none_starves`` along with a temporal property, unless a repair may end the loop."""
+    if fairness_for_starvation(request.model):
+        return []
     temporal = {prop.name for prop, _ in request.selection.temporal}
-    proofs = [verdict for verdict in result.verdicts if verdict.property in temporal and _is_about_all_runs(verdict)]
-    proofs = [proof for proof in proofs if proof.engine in (EXPLORER, POR, BDD) and not proof.is_met_initially]
-    is_cut = any(limit.kind is LimitKind.WITHIN for verdict in proofs for limit in verdict.limits)
-    return bool(proofs) and (request.is_bounded or not is_cut) and not fairness_for_starvation(request.model)
+    proofs = [verdict for verdict in result.verdicts if verdict.property in temporal and verdict.is_proof]
+    return [proof for proof in proofs if proof.engine in (EXPLORER, POR, BDD) and not proof.is_met_initially]
+
+
+def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budget: int) -> bool:
+    """A bound may end the loop, too, unless the counted copy has a proof with the same early timeouts."""
+    is_cut = any(limit.kind is LimitKind.WITHIN for proof in proofs for limit in proof.limits)
+    if request.is_bounded or not is_cut:
+        return True
+    is_counted = any(proof.property in result.proved_beyond for proof in proofs)
+    return is_counted and budget == budget_of(request.model) and not _may_wait_for_counting(request.model)
+
+
+def _may_wait_for_counting(model: Model) -> bool:
+    """In the counted copy, a step that only counts has no effect, and no timeout waits for it. A delivery has one."""
+    own = (rule for rule in model.rules if rule.network is None and not belongs_to_environment(rule))
+    return any(rule.delays_timeouts or rule.timing is Timing.PROMPT for rule in own)

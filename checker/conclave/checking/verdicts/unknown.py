@@ -8,6 +8,7 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, VerdictBuilder
 
 SMALLER = "choose smaller parameters"
@@ -80,3 +81,17 @@ def compilation_stop(request: Request, problem: GaveUp) -> Stop:
     if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
         problem = OutOfTime.after(request.deadline)
     return stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)
+
+
+def with_skipped_properties(request: Request, name: str, result: Run) -> Run:
+    """Add an "unknown" verdict for each property that the engine skipped, so that it cannot pass unnoticed."""
+    covered = {verdict.property for verdict in result.verdicts} | result.left_out.keys()
+    if not request.selection.errors:
+        covered.add(NO_MODEL_ERROR.name)
+    requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
+    if {NO_MODEL_ERROR.name, *requested} <= covered:
+        return result
+
+    reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
+    unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
+    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -96,8 +96,8 @@ class Request:
     max_states: int | None = None
     """Approximate number of states after which the explorer stops."""
     budget: Budget = field(default_factory=Budget, compare=False)
-    may_scout: bool = False
-    """Whether another process may look beyond the horizon during the search."""
+    may_fork: bool = False
+    """Whether other processes may answer later questions of the plan ahead of their turn."""
 
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):

@@ -458,6 +458,8 @@ class Run:
     """The properties in ``left_out`` that were asked for."""
     looked_beyond: frozenset[str] = frozenset()
     """The properties whose verdicts have been tested beyond the horizon already."""
+    proved_beyond: frozenset[str] = frozenset()
+    """Those of them that hold in all runs if the bounded numbers are counters."""
     is_cut_short: bool = False
     """Whether a search behind the verdicts ran out of time or memory, so that with more they might say more."""
     has_no_live_leader: bool = False

@@ -21,6 +21,7 @@ from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
 from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Entrant, Race
+from conclave.checking.asking.log import new_entry, record
 from conclave.checking.engine import engines
 from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
@@ -114,6 +115,10 @@ class Portfolio:
             for entrant in self._race.entrants:
                 if entrant.worker is not None:
                     entrant.worker.stop()
+                if entrant.seconds:
+                    entry = new_entry(entrant.name, self._request.model)
+                    answer = f"{entrant.answers} decided"
+                    record(replace(entry, seconds=entrant.seconds, answer=answer, is_in_background=True))
 
         if self._bug is not None:
             raise self._bug
@@ -128,7 +133,13 @@ class Portfolio:
     def _search(self, search: Callable[[Request], Run]) -> Run:
         request = self._request
         partial_results: list[Run] = []
-        callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": partial_results.append}
+
+        def keep(result: Run) -> None:
+            partial_results.append(result)
+            if request.on_partial_result is not None:
+                request.on_partial_result(result)
+
+        callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": keep}
         if request.on_verdict is not None:
             callbacks["on_verdict"] = self._report
         try:
@@ -282,6 +293,7 @@ class Portfolio:
 
         self._scheduler.note(f"{entrant.name}: {message.property} {message.outcome.value}")
         self._answers.append(message)
+        entrant.answers += 1
         self._race.undecided.discard(message.property)
         if message.outcome is Outcome.MODEL_ERROR:  # a violation that is as easy to find must not lose the race
             self._patience = min(self._patience, 2 * self._deadline.elapsed)

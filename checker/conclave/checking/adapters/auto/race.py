@@ -46,6 +46,7 @@ class Entrant(Task):
     decidable: frozenset[str] = field(kw_only=True)
     is_promising: bool = False
     ending: str = ""
+    answers: int = 0
 
 
 class Race:

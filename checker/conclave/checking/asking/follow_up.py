@@ -1,0 +1,52 @@
+"""Derives a further question from the user's: what it inherits, and how much of the remaining time it gets."""
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Deadline
+from conclave.base.errors import ModelMistake
+from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.model import Model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import RUNS
+from conclave.semantics.results.verdict import Run
+
+Ask = Callable[[Request, str], Run]
+"""Has the engine of this name answer."""
+
+SEARCH_SHARE = 0.6
+"""Of the remaining time, for a search that a sample follows if it does not end. With more, the sample ends late."""
+GRACE_SECONDS = 2.0
+"""A test of "holds" may exceed the time limit by this much, which compiling a small model and sampling it take. With
+less, an engine that spends all the time on one property loses its proofs of the others.
+"""
+SAMPLED_RUNS = 2_000
+"""These take about as long as compiling a model with three nodes, so fewer would save little."""
+
+
+def follow_up(request: Request, model: Model, names: Iterable[str], max_states: int | None = None) -> Request:
+    """Return a request with the user's limits, but without the options of the engine, and without reports."""
+    own = Request(model, request.name, tuple(names), request.memory, request.deadline, request.threads)
+    return replace(own, max_states=max_states, is_bounded=request.is_bounded, has_company=request.has_company)
+
+
+def as_search(request: Request) -> Request:
+    remaining = request.deadline.remaining
+    return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
+
+
+def as_sample(request: Request) -> Request:
+    return replace(request, deadline=with_grace(request.deadline), options={RUNS.name: SAMPLED_RUNS})
+
+
+def with_grace(deadline: Deadline) -> Deadline:
+    remaining = deadline.remaining
+    return Deadline(None if remaining is None else remaining + GRACE_SECONDS)
+
+
+def with_sizes_of(earlier: Model, model: Model) -> Model:
+    """Start a variant with the sizes that an earlier search has needed. Each overflow would cost a compilation."""
+    with suppress(ModelMistake):  # the variant may have larger messages
+        return resized(model, size_overrides(earlier))
+    return model

@@ -1,0 +1,88 @@
+"""The log of a check: an entry for each search and each sample, which ``conclave run --plan`` prints."""
+
+import time
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+
+from conclave.checking.engine import engines
+from conclave.language.data.sizes import size_overrides
+from conclave.language.model import Model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run
+
+
+@dataclass
+class Entry:
+    """question: its name in the plan. sizes: those that were enlarged, and the marks of a copy of the model."""
+
+    question: str
+    engine: str
+    parameters: dict[str, str]
+    sizes: dict[str, int]
+    states: int | None = None
+    seconds: float = 0.0
+    answer: str = "no answer"
+    is_in_background: bool = False
+
+
+_LOG: ContextVar[list[Entry]] = ContextVar("log")
+_QUESTION = ContextVar("question", default="advice")
+
+
+@contextmanager
+def recording() -> Iterator[list[Entry]]:
+    entries: list[Entry] = []
+    token = _LOG.set(entries)
+    try:
+        yield entries
+    finally:
+        _LOG.reset(token)
+
+
+@contextmanager
+def asking(question: str) -> Iterator[None]:
+    token = _QUESTION.set(question)
+    try:
+        yield
+    finally:
+        _QUESTION.reset(token)
+
+
+def new_entry(engine: str, model: Model) -> Entry:
+    parameters = {name: declared.show(model.parameters[name]) for name, declared in model.declared_parameters.items()}
+    return Entry(_QUESTION.get(), engine, parameters, dict(size_overrides(model)))
+
+
+def record(entry: Entry) -> None:
+    _LOG.get([]).append(entry)
+
+
+@contextmanager
+def logged(engine: str, model: Model) -> Iterator[Entry]:
+    """Record the time of the block, which fills in the answer."""
+    entry = new_entry(engine, model)
+    record(entry)
+    started = time.perf_counter()
+    try:
+        yield entry
+    finally:
+        entry.seconds = time.perf_counter() - started
+
+
+def call_engine(request: Request, engine: str) -> Run:
+    with logged(engine, request.model) as entry:
+        result = engines()[engine].check(request)
+    entry.states = None if result.figures is None else result.figures.states
+    entry.answer = _summary(result)
+    return result
+
+
+def _summary(result: Run) -> str:
+    for verdict in result.verdicts:
+        if verdict.overflow is not None:
+            return f"{verdict.overflow.size.name} is too small"
+    counts = Counter(verdict.outcome for verdict in result.verdicts)
+    return ", ".join(f"{count} {outcome.sign}" for outcome, count in counts.items())

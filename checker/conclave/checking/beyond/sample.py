@@ -1,0 +1,39 @@
+"""What the walks in the interpreter depend on, and how they end. It imports little, since a check begins with it."""
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from conclave.checking.asking.background import Key, key_of
+from conclave.language.data.sizes import Size
+from conclave.language.model import Model
+
+WALKS = "walks"
+
+
+class Sample(NamedTuple):
+    """The walks that test the named properties.
+
+    ranges: the sizes that extend ranges from the start.
+    is_brief: whether a search has covered the runs in which counters grow together, so that fewer walks suffice.
+    """
+
+    names: tuple[str, ...]
+    ranges: Mapping[str, int]
+    is_brief: bool
+
+
+class WalkReport(NamedTuple):
+    """How walks end that have found no violation.
+
+    is_out_of_work: they still met new states at the end.
+    ranges: those of the sample, and those that the walks have extended.
+    exceeded: the open sizes at which walks have ended, with their values. The search may enlarge them meanwhile.
+    """
+
+    is_out_of_work: bool
+    ranges: Mapping[str, int]
+    exceeded: Mapping[Size, int]
+
+
+def walks_key(model: Model, sample: Sample) -> Key:
+    return key_of(WALKS, model, sample.names, frozenset(sample.ranges.items()), sample.is_brief)

@@ -1,0 +1,179 @@
+"""The plan of a check: all questions that are put to the engines, in their order. Start with ``PLAN``, at the end.
+
+The first question is the user's. Each further one revises the verdicts so far, and asks only about the properties that
+it can still change. It starts with the sizes that the first has found. ``conclave run --plan`` prints what was asked.
+
+The modules of a question are imported when it is needed, since most checks need only the first.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.log import asking
+from conclave.checking.beyond import revision
+from conclave.checking.questions import asks_about_rivals, further_questions
+from conclave.checking.second_opinion import with_second_opinion
+from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
+from conclave.language.timeouts.expansion import is_timed
+from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Run
+
+
+@dataclass
+class Check:
+    """What the questions of one check share."""
+
+    request: Request
+    engine: str
+    ask: Ask
+    background: Background
+    result: Run = field(init=False)
+    """The verdicts so far."""
+    early_timeouts: dict[str, int] = field(default_factory=dict)
+    """How many a property has been checked with, if that is more than the model has."""
+
+
+class Question(NamedTuple):
+    """An item of the plan.
+
+    answer: returns the revised result.
+    start_ahead: starts work in the background, given the verdicts on all states, while those on runs are still open.
+    """
+
+    name: str
+    applies: Callable[[Check], bool]
+    answer: Callable[[Check], Run]
+    start_ahead: Callable[[Check, Run], None] | None = None
+
+
+def follow_plan(request: Request, engine: str, ask: Ask) -> Run:
+    with Background(request) as background:
+        check = Check(request, engine, ask, background)
+        if _has_bounds_to_pass(check) and engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
+            with asking(_BEYOND):
+                revision.start_first_walks(request, background)
+
+        for question in PLAN:
+            if question.applies(check):
+                with asking(question.name):
+                    check.result = question.answer(check)
+        return check.result
+
+
+def _start_ahead(check: Check, of_states: Run) -> None:
+    if not check.background.is_available or of_states.figures is None or not of_states.figures.complete:
+        return
+    for question in PLAN:
+        if question.start_ahead is not None and question.applies(check):
+            with asking(question.name):
+                question.start_ahead(check, of_states)
+
+
+def _as_given(check: Check) -> Run:
+    """Ask the user's question. If the time ends, the last partial result saves the verdicts known by then."""
+    request = check.request
+    partial_results: list[Run] = []
+
+    def keep(result: Run) -> None:
+        partial_results.append(result)
+        _start_ahead(check, result)
+        if request.on_partial_result is not None:
+            request.on_partial_result(result)
+
+    try:
+        with time_limit(request.deadline):
+            result = check.ask(replace(request, on_partial_result=keep), check.engine)
+            result = with_skipped_properties(request, check.engine, result)
+    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
+        result = all_unknown(request, check.engine, stop_with_remedy(problem.cause, problem), partial_results)
+    except MemoryError:
+        result = all_unknown(request, check.engine, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
+
+    result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
+    return Checker.of(result.model).explain_growth(result)
+
+
+def _second_opinion(check: Check) -> Run:
+    return with_second_opinion(check.request, check.result, check.ask)
+
+
+def _has_bounds_to_pass(check: Check) -> bool:
+    return revision.may_look_beyond(check.request)
+
+
+def _beyond_horizon(check: Check) -> Run:
+    return revision.revise_beyond_horizon(check.request, check.result, check.background)
+
+
+def _start_beyond_horizon(check: Check, of_states: Run) -> None:
+    revision.start_counted_search(check.request, of_states, check.background)
+
+
+def _has_open_budget(check: Check) -> bool:
+    return bool(further_questions(check.request.model, check.request.is_bounded))
+
+
+def _more_early_timeouts(check: Check) -> Run:
+    from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
+
+    result, check.early_timeouts = check_more_early_timeouts(check.request, check.result, check.ask, check.background)
+    return result
+
+
+def _start_any_timing(check: Check, of_states: Run) -> None:
+    from conclave.checking.timing.more_early_timeouts import start_any_timing
+
+    start_any_timing(check.request, of_states, check.ask, check.background)
+
+
+def _starved_timeouts(check: Check) -> Run:
+    """This is the last question on timeouts, so it also names the timing that the verdicts assume."""
+    from conclave.checking.timing.assumptions import name_timing
+    from conclave.checking.timing.starvation import withhold_if_starved, without_starving_loops
+
+    def ask_and_look(request: Request, engine: str) -> Run:
+        return look(request, check.ask(request, engine))
+
+    def look(request: Request, result: Run) -> Run:
+        return revision.revise_beyond_horizon(request, result, check.background)
+
+    result = without_starving_loops(check.result)
+    result = withhold_if_starved(check.request, result, check.early_timeouts, ask_and_look, look)
+    return name_timing(check.request, result, check.early_timeouts)
+
+
+def _competing_candidates(check: Check) -> Run:
+    from conclave.checking.timing.rivals import check_with_rivals
+
+    return check_with_rivals(check.request, check.result, check.ask)
+
+
+def _may_have_rivals(check: Check) -> bool:
+    return check.engine == AUTO and asks_about_rivals(check.request)
+
+
+_BEYOND = "beyond the horizon"
+
+PLAN = (
+    # Do the properties hold in the model as it is bound?
+    Question("as given", lambda _: True, _as_given),
+    # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
+    Question("second opinion", lambda check: check.engine != EXPLORER, _second_opinion),
+    # Does a property that holds up to the horizon fail behind it?
+    Question(_BEYOND, _has_bounds_to_pass, _beyond_horizon, _start_beyond_horizon),
+    # Does one that holds with one early timeout hold with any number, or else with three or two?
+    Question("more early timeouts", _has_open_budget, _more_early_timeouts, _start_any_timing),
+    # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
+    Question("starved timeouts", lambda check: is_timed(check.request.model), _starved_timeouts),
+    # Do the invariants of a synchronous model hold if several nodes become candidates at once?
+    Question("competing candidates", _may_have_rivals, _competing_candidates),
+)

@@ -1,0 +1,39 @@
+"""The table of ``conclave run --plan``: a row for each search and each sample of a check."""
+
+from collections.abc import Sequence
+
+from conclave.base.numerals import format_count
+from conclave.checking.asking.log import Entry
+from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT
+from conclave.language.timeouts.expansion import LASTING_FAULTS
+
+_HEADINGS = ("question", "engine", "states", "time", "", "answer", "with")
+_ALIGNMENTS = "<<>><<<"
+_BACKGROUND = "*"
+
+
+def plan_table(entries: Sequence[Entry]) -> str:
+    rows = [_HEADINGS, *(_row(entry, entries[0]) for entry in entries)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    formats = [f"{alignment}{width}" for alignment, width in zip(_ALIGNMENTS, widths, strict=True)]
+    lines = ["  ".join(map(format, row, formats)).rstrip() for row in rows]
+    if any(entry.is_in_background for entry in entries):
+        lines.append(f"{_BACKGROUND} in another process, beside other rows")
+    return "\n".join(lines)
+
+
+def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
+    states = "" if entry.states is None else format_count(entry.states)
+    mark = _BACKGROUND if entry.is_in_background else ""
+    return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, entry.answer, _variant(entry, first)
+
+
+def _variant(entry: Entry, first: Entry) -> str:
+    """Name the parameters that differ from the user's, and the sizes."""
+    parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
+    for name, value in entry.sizes.items():
+        if name == COUNTED:
+            parts.append(f"counters of spread {value}")
+        elif not name.startswith((COUNTED_SLOT, LASTING_FAULTS)):
+            parts.append(f"{name} of size {value}")
+    return ", ".join(parts)

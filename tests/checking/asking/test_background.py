@@ -1,0 +1,131 @@
+"""The background saves this process work, and changes no verdict."""
+
+import os
+import signal
+from runpy import run_path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave.base.deadline import Deadline
+from conclave.checking.asking import background
+from conclave.checking.asking.log import recording
+from conclave.checking.beyond import compiled_runs, look
+from conclave.checking.run_engine import run_engine
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+from tests.checking.beyond.elections import election_blanks, generated_election
+from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
+from tests.generation.drawing import strategy_of
+from tests.generation.examples import batches, map_examples
+
+
+def draft(folder, body, **blanks):
+    path = folder / "draft.py"
+    path.write_text((HEAD + body).format(**DEFAULTS | blanks))
+    return run_path(str(path))["Draft"]()
+
+
+def summary(model, names, may_fork):
+    run = run_engine(Request(model, properties=names, threads=2, may_fork=may_fork))
+    return [(v.property, v.outcome, v.beyond, v.trace and v.trace.names) for v in run.verdicts], run.notes
+
+
+@pytest.fixture(autouse=True, scope="module")
+def few_walks():
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(look, "_WORK", 4_000)
+        patch.setattr(compiled_runs, "_STEPS", 20_000)
+        yield
+
+
+@settings(max_examples=6, deadline=None, derandomize=True, database=None)
+@given(
+    term=st.sampled_from(["int", "Range(4)"]),
+    gap=st.sampled_from([5, 12, 1000]),
+    statement=st.sampled_from(["", "assert self.term[i] < 7"]),
+)
+def test_the_worker_changes_no_verdict(tmp_path_factory, term, gap, statement):
+    claim = f"self.term[0] - self.term[1] < {gap}"
+    model = draft(tmp_path_factory.mktemp("worker"), CLIMB, term=term, claim=claim, statement=statement)
+    assert summary(model, ["claim"], may_fork=True) == summary(model, ["claim"], may_fork=False)
+
+
+def test_walks_that_have_found_nothing_are_not_repeated(tmp_path, monkeypatch):
+    walked = look._walked
+    here = []  # a forked process appends to a copy
+    monkeypatch.setattr(look, "_walked", lambda *arguments: here.append(1) or walked(*arguments))
+    model = draft(tmp_path, CLIMB, claim="self.term[0] >= 0")
+
+    expected = summary(model, ["claim"], may_fork=False)
+    assert len(here) == 1
+    assert summary(model, ["claim"], may_fork=True) == expected
+    assert len(here) == 1
+
+
+@batches(2, middle=12)
+def test_a_worker_searches_the_counted_copy_with_the_same_result(seeds):
+    def compare(blanks):
+        model = generated_election(blanks, "int", "within(self.term[i] < 2)")(n=2)
+        expected = summary(model, [], may_fork=False)
+        assert summary(model, [], may_fork=True) == expected
+
+    map_examples(compare, strategy_of(election_blanks), seeds=seeds)
+
+
+def test_the_counted_copy_is_not_searched_again(tmp_path):
+    with recording() as log:
+        _, notes = summary(draft(tmp_path, DUEL, appoints="True"), ["termination"], may_fork=True)
+    assert any(note.startswith("termination: proved beyond the horizon") for note in notes)
+    assert [entry.is_in_background for entry in log if entry.question == "beyond the horizon"] == [True]
+
+
+def test_the_look_takes_its_own_walks_if_the_worker_is_killed(tmp_path, monkeypatch):
+    monkeypatch.setattr(look, "report_on_walks", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
+    model = draft(tmp_path, CLIMB, claim="self.term[0] - self.term[1] < 12")
+    run = run_engine(Request(model, properties=["claim"], threads=2, may_fork=True))
+    assert run.verdict("claim").outcome is Outcome.VIOLATED
+
+
+def test_a_worker_brings_back_what_it_has_found_within_the_time_limit(tmp_path, monkeypatch):
+    def ask(request, engine):
+        return Run(request.model, f"{request.deadline.remaining} s left", {}, ())
+
+    monkeypatch.setattr(background, "_RETURN_SECONDS", None)
+    request = Request(draft(tmp_path, DUEL), deadline=Deadline(0), threads=2, may_fork=True)
+    with background.Background(request) as jobs:
+        jobs.start_search(request, ask)
+        assert jobs.search(request, lambda *_: None).name == "0.0 s left"
+
+
+GROWING = """
+    rounds = Var(Range(5))
+    stock = {declaration}
+
+    @rule
+    def go(self):
+        within(self.rounds < 2)
+        when(self.rounds < 4)
+        self.rounds += 1
+        {statement}
+
+    @invariant
+    def claim(self):
+        return self.rounds < 3
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("declaration", "statement"),
+    [
+        ("Var(int)", "self.stock += 25_000"),
+        ("Var(int)", "self.stock -= 25_000"),
+        ("Fifo(bool)", "for _ in range(13): self.stock.append(True)"),
+    ],
+)
+def test_walks_count_only_if_they_had_the_room_that_the_search_has_found(tmp_path, declaration, statement):
+    model = draft(tmp_path, GROWING, declaration=declaration, statement=statement)
+    run = run_engine(Request(model, properties=["claim"], threads=2, may_fork=True))
+    assert run.verdict("claim").outcome is Outcome.VIOLATED
