@@ -39,7 +39,7 @@ def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
         return Failover(0, is_exact)
 
     # Ticks are left out while no timer runs, but time passes all the same until a plain rule is taken.
-    is_idle = is_leaderless & runs.graph.restricted(runs.transitions_of(lambda rule: _keeps_time(clock, rule))).terminal
+    is_idle = is_leaderless & ~runs.graph.origins(runs.transitions_of(lambda rule: _keeps_time(clock, rule)))
     if is_idle.any():
         trace = runs.exploration.trace(int(np.argmax(is_idle)))
         return Failover(None, True, replace(trace, remark="No timer runs, so any time may pass before the next step."))

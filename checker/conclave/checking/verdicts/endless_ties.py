@@ -16,7 +16,7 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.verdicts.forced_ties import states_with_forced_ties
 from conclave.engines.liveness.ctl import exists_until
-from conclave.engines.liveness.graph.csr import BoolArray, Graph
+from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.rules import RuleKind, Timing
@@ -55,8 +55,8 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
 
     is_regular = runs.transitions_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
     is_tie = runs.transitions_of(lambda rule: rule.is_clocked_tie)
-    may_end = ~_sources(graph, is_regular & runs.transitions_of(lambda rule: rule.is_fair))
-    is_cut_off = _sources(graph, runs.transitions_of(lambda rule: rule is HORIZONS[0]))
+    may_end = ~graph.origins(is_regular & runs.transitions_of(lambda rule: rule.is_fair))
+    is_cut_off = graph.origins(runs.transitions_of(lambda rule: rule is HORIZONS[0]))
 
     without_ties = graph.restricted(is_regular & ~is_tie)
     everywhere = np.zeros(graph.states, np.int32)
@@ -72,11 +72,6 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
             is_of_rule = is_regular & runs.transitions_of(partial(is_, plain))
             is_served = np.zeros(graph.states, np.bool_)
             is_served[component_of_source[is_in_loop & is_of_rule]] = True
-            is_served[component[~_sources(graph, is_of_rule)]] = True
+            is_served[component[~graph.origins(is_of_rule)]] = True
             is_lasting &= is_served
     return exists_until(graph.restricted(is_regular), may_end | is_cut_off | is_lasting[component])
-
-
-def _sources(graph: Graph, transitions: BoolArray) -> BoolArray:
-    """Return the states in which one of the transitions begins."""
-    return ~graph.restricted(transitions).terminal

@@ -22,7 +22,6 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.engines.counterexamples.confirm import atom_function
-from conclave.engines.liveness.decide import TemporalChecker
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.step_names import parse_step_names
@@ -100,11 +99,10 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
         return verdict
 
     fault, valuation = _with_faults(runs, formula, valuation)
-    variant = runs.graph_for(formula)
-    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+    checker = runs.checker(valuation)
 
     leaves = Eventually(fault | TO_SINK)
-    if not checker.holds(leaves) or check_growing(runs, variant, leaves, valuation):
+    if not checker.holds(leaves) or check_growing(runs, runs.graph_for(formula), leaves, valuation):
         return verdict
     lasso = checker.counterexample(before_horizon(formula) | before_horizon(Eventually(fault)))
     if lasso is None:
@@ -126,8 +124,7 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
     if is_ctl(formula) or not ends_at_last_tick(verdict):
         return verdict
     fault, valuation = _with_faults(runs, formula, valuation)
-    variant = runs.graph_for(formula)
-    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+    checker = runs.checker(valuation)
 
     for goal in _lasting_goals(formula):
         flaps: Formula = Eventually(TO_SINK)
@@ -157,9 +154,8 @@ def downgrade_if_doomed(
     if not in_doubt.any():
         return verdict
 
-    variant = runs.graph_for(formula)
     valuation = replace(valuation, atoms={**valuation.atoms, _IN_DOUBT.name: in_doubt})
-    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+    checker = runs.checker(valuation)
     lasso = checker.counterexample(before_horizon(formula) | ~Eventually(_IN_DOUBT & Always(~fault)))
     if lasso is None:
         return verdict

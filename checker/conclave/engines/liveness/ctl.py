@@ -52,7 +52,7 @@ class CtlChecker:
     def _evaluate(self, formula: CtlFormula) -> BoolArray:
         graph = self.graph
         if formula.avoids_faults:
-            graph = graph.restricted(~self.valuation.steps[ANY_FAULT][graph.labels])
+            graph = graph.restricted(graph.labeled(~self.valuation.steps[ANY_FAULT]))
         match formula.path + formula.operator, [*map(self.states, formula.parts)]:
             case "EX", [p]:
                 return exists_next(graph, p)

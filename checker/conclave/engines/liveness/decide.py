@@ -11,7 +11,7 @@ model.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -41,6 +41,7 @@ from conclave.language.formulas.formula import (
     FormulaLike,
     Implies,
     LeadsTo,
+    StepAtom,
     as_formula,
     is_ctl,
     is_propositional,
@@ -130,7 +131,11 @@ class TemporalChecker:
         if isinstance(formula, Always) and is_propositional(formula.operand):
             # Every finite run has a fair extension, so reachability decides an invariant.
             return not (~self.states_satisfying(formula.operand) & (self.reachable.depth >= 0)).any()
-        return not self.is_refuted_by_sample(formula) and self.counterexample(formula) is None
+        return not self.is_refuted_by_sample(formula) and not any(map(self._is_violated, conjuncts(formula)))
+
+    def _is_violated(self, formula: Formula) -> bool:
+        shape = shape_of(formula)
+        return (self.find_violating_sccs(shape) if shape else self.counterexample(formula)) is not None
 
     def is_refuted_by_sample(self, formula: Formula) -> bool:
         """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
@@ -146,11 +151,11 @@ class TemporalChecker:
     def counterexample(self, formula: Formula) -> Lasso | None:
         """Return a validated fair run that violates an LTL formula, or None."""
         for part in conjuncts(formula):
-            if shape := shape_of(part):  # the state graph itself suffices, without an automaton
-                violation = self.find_violating_sccs(shape)
-                lasso = None if violation is None else shortest_lasso(*violation)
-            else:
-                lasso = self.search_product(part)
+            shape = shape_of(part)
+            violation = self.find_violating_sccs(shape) if shape else None
+            if shape and not violation:
+                continue
+            lasso = shortest_lasso(*violation) if violation and shape and shape.is_plain else self.search_product(part)
             if lasso is not None:
                 return self.validate_and_shorten(lasso, formula)
         return None
@@ -202,6 +207,8 @@ class TemporalChecker:
             bits = self.states_satisfying(recurring).astype(np.int32) << k
             acceptance = acceptance | bits if k else bits
         arena = Arena.from_graph(graph, self.fairness, vertex_acceptance=acceptance, required=required)
+        if not shape.is_plain:
+            return self._find_settled_sccs(shape, arena, region)
 
         to_trigger = None
         if shape.trigger is None:
@@ -221,6 +228,35 @@ class TemporalChecker:
             return None
         known = fair.tree if to_trigger is None else None
         return arena, fair, known or breadth_first(graph.offsets, graph.targets, region, roots, to_trigger)
+
+    def _find_settled_sccs(
+        self, shape: FormulaShape, arena: Arena, region: Int32Array
+    ) -> tuple[Arena, FairSccs, PathTree] | None:
+        """The same for a shape that is not plain. The arena gets one more vertex, and some SCCs may be out of reach."""
+        graph = self.graph
+        region = np.append(region, np.int32(-1))
+        loop_region = np.where(np.append(self.states_satisfying(shape.lasting), False), region, np.int32(-1))
+        loops = graph.diverted(self.labels_of((*shape.forbidden, *shape.ceasing)))
+        arena = Arena.from_graph(loops, self.fairness, arena.vertex_acceptance, required=arena.required)
+        # Reachability is computed last, since most formulas hold without it.
+        anywhere = self.fair_sccs(arena, loop_region, np.flatnonzero(loop_region == 0))
+        if not anywhere.count:
+            return None
+
+        to_trigger = None
+        roots = graph.initial[self.states_satisfying(shape.first)[graph.initial]]
+        if shape.trigger is not None:
+            to_trigger = self.reachable
+            roots = np.flatnonzero(self.states_satisfying(shape.trigger) & (to_trigger.depth >= 0))
+        prefixes = graph.diverted(self.labels_of(shape.forbidden))
+        tree = breadth_first(prefixes.offsets, prefixes.targets, region, roots, to_trigger)
+        return (arena, anywhere, tree) if (tree.depth[anywhere.vertices] >= 0).any() else None
+
+    def labels_of(self, steps: Sequence[StepAtom]) -> BoolArray:
+        matches = np.zeros(self.fairness.group_of_label.size, np.bool_)
+        for step in steps:
+            matches[np.flatnonzero(self.valuation.steps[step.name][: matches.size])] = True
+        return matches
 
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
         """Return the fair SCCs that are reachable from ``roots``. Symmetry reduction overrides this."""

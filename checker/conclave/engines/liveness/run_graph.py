@@ -14,7 +14,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import combinations
 from typing import TYPE_CHECKING, Any
 
@@ -24,8 +24,8 @@ from numpy.typing import NDArray
 from conclave.base.deadline import OutOfTime
 from conclave.base.numerals import plural
 from conclave.engines.liveness.ctl import ANY_FAULT
-from conclave.engines.liveness.decide import TemporalResult, check
-from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph
+from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, check
+from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.labels import Labels, queues_with_unstable_head
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
@@ -34,10 +34,12 @@ from conclave.engines.liveness.graph.stuttering import StutteringGraph, with_stu
 from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.engines.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
+from conclave.engines.liveness.ltl.shapes import conjuncts, shape_of
 from conclave.engines.search.exploration import Exploration
 from conclave.language.data.counters import counter_types
 from conclave.language.data.types import CounterType, FifoLeaf
 from conclave.language.formulas.formula import (
+    TRUE,
     Always,
     Atom,
     Eventually,
@@ -99,7 +101,7 @@ class RunGraph:
         exploration.graph = None  # the labels may be renumbered in place
 
         heads = _fifo_heads(exploration)
-        self._beyond = self._find_cut_steps(heads)
+        self._beyond = self._find_cut_steps(raw, heads)
         may_pay = bool(exploration.model.counting or exploration.system.reduction)
         self.is_acyclic = may_pay and _is_acyclic(raw, self._first_horizon)
         """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
@@ -146,9 +148,23 @@ class RunGraph:
 
     def growth_cases(self) -> Iterator[tuple[FairnessGroups, list[BoolArray]]]:
         """For each set of counter types that may grow forever, yield its fairness and its ``raises_minimum`` masks."""
-        for count in range(1, len(self.raises_minimum) + 1):
-            for kinds in combinations(self.raises_minimum, count):
-                yield self.labels.fairness(kinds), [self.raises_minimum[kind] for kind in kinds]
+        for kinds in self._growing_kinds():
+            yield self.labels.fairness(kinds), [self.raises_minimum[kind] for kind in kinds]
+
+    def _growing_kinds(self) -> Iterator[tuple[CounterType, ...]]:
+        kinds = () if self.is_acyclic else counter_types(self.exploration.model)
+        for count in range(1, len(kinds) + 1):
+            yield from combinations(kinds, count)
+
+    @cached_property
+    def weaker_fairness(self) -> dict[tuple[CounterType, ...], FairnessGroups]:
+        """The sets of counter types whose growth changes the fairness, which includes the label of stuttering."""
+        cases = {kinds: self.labels.fairness(kinds) for kinds in self._growing_kinds()}
+        return {
+            kinds: without_stuttering(self.graph, fairness).fairness
+            for kinds, fairness in cases.items()
+            if not np.array_equal(fairness.group_of_label, self.fairness.group_of_label)
+        }
 
     @cached_property
     def ltl_graph(self) -> StutteringGraph:
@@ -208,7 +224,7 @@ class RunGraph:
     def transitions_of(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
         """Return the mask of the transitions of ``graph`` whose rules are meant."""
         by_rule = np.array([is_meant(rule) for rule in self.exploration.system.rules])
-        return np.asarray(by_rule[self.labels.rules()][self.graph.labels])
+        return self.graph.labeled(by_rule[self.labels.rules()])
 
     def values(self, atom: Atom) -> AtomValues:
         """Return the values of an atom that was passed to ``evaluate``."""
@@ -230,12 +246,16 @@ class RunGraph:
             error_state = int(np.argmax(has_error)) if has_error.any() else -1
             self._values[atom] = AtomValues(holds, error_state)
 
-    def _find_cut_steps(self, heads: Mapping[int | None, Expr]) -> CutTransitions:
+    def _find_cut_steps(self, graph: StateGraph, heads: Mapping[int | None, Expr]) -> CutTransitions:
         system = self.exploration.system
-        if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
-            # The search has taken no horizon pseudo-rule, so no bound cuts off a step.
+        edges = np.flatnonzero(graph.labels >= self._first_horizon) if system.horizon else np.empty(0, np.int64)
+        if not edges.size:
             system = replace(system, cut_off=())
-        return find_cut_transitions(system, self._evaluate, heads)
+        at_horizon = np.zeros(graph.offsets.size - 1, np.bool_)
+        at_horizon[np.searchsorted(graph.offsets, edges, side="right") - 1] = True
+        # A reduced search may leave out the transition that marks such a state.
+        wanted = None if system.reduction else at_horizon
+        return find_cut_transitions(system, partial(self._evaluate, wanted=wanted), heads)
 
     @property
     def _first_horizon(self) -> int:
@@ -245,14 +265,16 @@ class RunGraph:
             return system.labels
         return system.rule_start[-1 - len(HORIZONS)]
 
-    def _evaluate(self, predicates: Sequence[Predicate]) -> Iterator[BoolArray]:
-        """Yield the value of each predicate in all states."""
+    def _evaluate(self, predicates: Sequence[Predicate], wanted: BoolArray | None = None) -> Iterator[BoolArray]:
+        """Yield the value of each predicate in all states. It must be false outside the ``wanted`` ones, or unused."""
         from conclave.engines.search.memory.state_graph import evaluate
 
         for start in range(0, len(predicates), PREDICATES_PER_PASS):
             batch = predicates[start : start + PREDICATES_PER_PASS]
             address = self.exploration.native.predicates_address(batch)
-            masks = evaluate(self.exploration.search.all_in_memory, address, self.exploration.request.threads)
+            masks = evaluate(
+                self.exploration.search.all_in_memory, address, self.exploration.request.threads, wanted=wanted
+            )
             any_state = int(np.bitwise_or.reduce(masks, initial=0))
             for bit in range(len(batch)):
                 if any_state >> bit & 1:
@@ -273,6 +295,21 @@ class RunGraph:
             free_memory=self.free_memory,
             rewrite=self.weaken,
         )
+
+    def checker(self, valuation: Valuation, fairness: FairnessGroups | None = None) -> TemporalChecker:
+        """Return a checker of LTL formulas, given a valuation from ``extend_valuation``."""
+        variant = self.graph_for(TRUE)
+        return TemporalChecker(variant.graph, valuation, fairness or variant.fairness, self.free_memory)
+
+    def require_symmetric(self, formula: Formula) -> None:
+        """A graph of representatives refuses a formula that tells the nodes apart."""
+
+    def renumbering(self, formulas: Sequence[Formula], transitions: Int64Array) -> NDArray[Any]:
+        """For transitions of the graph for LTL, return the index that each formula of the source has in the target.
+
+        It differs only in a graph of representatives, whose transitions rename the nodes.
+        """
+        return np.broadcast_to(np.arange(len(formulas)), (transitions.size, len(formulas)))
 
     def extend_to_sink(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the transitions of ``graph`` to the graph with the sink."""
@@ -405,23 +442,30 @@ def check_growing(
     """
     graph = variant.graph
     labels = variant.label + 1
-    offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
 
-    for fair, raising in runs.growth_cases():
+    for kinds, fair in runs.weaker_fairness.items():
+        checker = runs.checker(valuation, fair)
+        if not any(_may_grow(runs, checker, part, kinds) for part in conjuncts(runs.weaken(formula))):
+            continue
+        if runs.exploration.is_reduced:
+            from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+
+            raise NeedsFullGraph
+
+        raising = [_raising(runs, kind) for kind in kinds]
         growth = np.zeros(graph.transitions, np.uint32)
         growth_of_label = np.arange(labels << len(raising)) // labels
         steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
         goal = runs.weaken(formula)
         # Accept the runs in which one of the minimums stops growing, so that a violation has all of them grow.
-        for k, grows in enumerate(raising):
-            raises = np.insert(runs.extend_to_sink(grows), offsets[variant.idle + 1], False)
+        for k, raises in enumerate(raising):
             growth |= raises.astype(np.uint32) << np.uint32(k)
             step = StepAtom(f"minimum {k} grows")
             steps[step.name] = growth_of_label >> k & 1 == 1
             goal |= Eventually(Always(~step))
 
         split = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
-        groups = np.tile(np.append(fair.group_of_label, np.int32(-1)), 1 << len(raising))
+        groups = np.tile(fair.group_of_label, 1 << len(raising))
         fairness = FairnessGroups(groups, fair.kinds)
 
         result = check(split, goal, valuation.atoms, steps, fairness, finds_vacuity=False, free_memory=runs.free_memory)
@@ -430,3 +474,26 @@ def check_growing(
             prefix, loop = (tuple((label % labels, target) for label, target in part) for part in parts)
             return replace(result, lasso=Lasso(result.lasso.initial, prefix, loop))
     return None
+
+
+def _raising(runs: RunGraph, kind: CounterType) -> BoolArray:
+    """Return the transitions of the graph for LTL that raise a minimum."""
+    offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
+    return np.insert(runs.extend_to_sink(runs.raises_minimum[kind]), offsets[runs.graph_for(TRUE).idle + 1], False)
+
+
+def _may_grow(runs: RunGraph, checker: TemporalChecker, formula: Formula, kinds: Sequence[CounterType]) -> bool:
+    """Return False if one of these minimums grows in none of the fair SCCs in which a run can violate a formula."""
+    shape = shape_of(formula)
+    if shape is None:
+        return True
+    violation = checker.find_violating_sccs(shape)
+    if violation is None:
+        return False
+
+    arena, fair, _ = violation
+    component = np.full(arena.vertices, -1, np.int32)
+    component[fair.vertices] = np.repeat(np.arange(fair.count), np.diff(fair.bounds))
+    edges, sources = edges_from(arena.offsets, fair.vertices)
+    inner = edges[component[fair.vertices[sources]] == component[arena.targets[edges]]]
+    return all(_raising(runs, kind)[inner].any() for kind in kinds)

@@ -59,10 +59,10 @@ def _cases(formula: Nnf) -> Iterator[list[Nnf]]:
     if isinstance(formula, NnfAnd):
         for chosen in product(*(islice(_cases(part), MAX_CASES + 1) for part in sorted_operands(formula.parts))):
             yield [part for case in chosen for part in case]
-    elif isinstance(formula, NnfOr) and not _is_state_formula(formula):
+    elif isinstance(formula, NnfOr) and not is_state_formula(formula):
         for part in sorted_operands(formula.parts):
             yield from _cases(part)
-    elif isinstance(formula, NnfUntil) and isinstance(formula.right, NnfOr) and not _is_state_formula(formula.right):
+    elif isinstance(formula, NnfUntil) and isinstance(formula.right, NnfOr) and not is_state_formula(formula.right):
         for part in sorted_operands(formula.right.parts):
             yield [NnfUntil(NNF_TRUE, part)]
     elif formula != NNF_FALSE:
@@ -70,13 +70,13 @@ def _cases(formula: Nnf) -> Iterator[list[Nnf]]:
 
 
 def _pattern(conjuncts: list[Nnf]) -> Pattern:
-    pattern = _with_always(Pattern(first=tuple(filter(_is_state_formula, conjuncts))), conjuncts, from_trigger=True)
+    pattern = _with_always(Pattern(first=tuple(filter(is_state_formula, conjuncts))), conjuncts, from_trigger=True)
     for conjunct in conjuncts:
         if isinstance(conjunct, NnfUntil):  # Its left operand is dropped.
             later = _conjuncts(conjunct.right)
 
             # A pattern has one trigger, so only the first "until" that offers one supplies it.
-            trigger = () if pattern.trigger else tuple(filter(_is_state_formula, later))
+            trigger = () if pattern.trigger else tuple(filter(is_state_formula, later))
             pattern = _with_always(
                 replace(pattern, trigger=pattern.trigger or trigger), later, from_trigger=bool(trigger)
             )
@@ -87,13 +87,13 @@ def _with_always(pattern: Pattern, conjuncts: list[Nnf], from_trigger: bool) -> 
     """Add the conjuncts of the form "always p", which apply from the trigger on, or else from some state on."""
     bodies = [conjunct.right for conjunct in always_parts(conjuncts)]
     for part in (part for body in bodies for part in _conjuncts(body)):
-        if _is_state_formula(part) and from_trigger:
+        if is_state_formula(part) and from_trigger:
             pattern = replace(pattern, invariant=(*pattern.invariant, part))
-        elif _is_state_formula(part):
+        elif is_state_formula(part):
             pattern = replace(pattern, persistent=(*pattern.persistent, part))
         elif isinstance(part, Literal) and isinstance(part.atom, StepAtom) and not part.positive:
             pattern = replace(pattern, finite_steps=(*pattern.finite_steps, part.atom.name))
-        elif isinstance(part, NnfUntil) and _is_state_formula(part.right):
+        elif isinstance(part, NnfUntil) and is_state_formula(part.right):
             pattern = replace(pattern, recurring=(*pattern.recurring, part.right))
     return pattern
 
@@ -102,7 +102,7 @@ def _conjuncts(formula: Nnf) -> list[Nnf]:
     return sorted_operands(formula.parts) if isinstance(formula, NnfAnd) else [formula]
 
 
-def _is_state_formula(formula: Nnf) -> bool:
+def is_state_formula(formula: Nnf) -> bool:
     if isinstance(formula, NnfAnd | NnfOr):
-        return all(map(_is_state_formula, formula.parts))
+        return all(map(is_state_formula, formula.parts))
     return isinstance(formula, NnfConstant) or (isinstance(formula, Literal) and isinstance(formula.atom, Atom))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from random import Random
 
 import pytest
 
@@ -16,19 +17,23 @@ from conclave import (
     Range,
     Var,
     atom,
+    check,
     eventually,
     rule,
     temporal,
     when,
 )
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.models.randomized import Randomized
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from tests.durations.elections.raft import Raft as TimedRaft
 from tests.engines.search.symmetry.alike_models import alike_models
 from tests.engines.search.symmetry.raft_election import RaftElection
 from tests.generation.examples import batches, map_examples
+from tests.language.snippets import load_class
 from tests.random_cases import large
 from tests.random_models import RandomModel
 
@@ -148,9 +153,103 @@ class Tickets(Model):
         return self.served
 
 
-def test_unbounded_counters_need_the_full_graph() -> None:
+def test_unbounded_counters_need_no_more_than_representatives() -> None:
     request = Request(Tickets(), "model", (), MEMORY, threads=1)
     some = run_engine(request)
     assert some.figures is not None and some.figures.representatives is not None
     assert verdicts(some) == verdicts(run_engine(replace(request, options={"no_symmetry": True})))
-    assert some.notes == (f"{ONE_BY_ONE} for somebody is served", *(f"assumed: {a}" for a in some.assumptions))
+    assert not any(ONE_BY_ONE in note for note in some.notes)
+
+
+ROUNDS = """
+from functools import reduce
+from operator import or_
+from conclave import *
+class Rounds(Model):
+    Node = Range({nodes})
+    Round = {rounds}
+    Call = Record(kind=Range(3), round=Round)
+    round = Map(Node, Round)
+    chief = Var(Optional(Node))
+    net = Network(Node, carries=Call, order={order}, capacity=1)
+
+    @rule(i=Node, j=Node, fair={stand})
+    def stand(self, i, j):
+        when(i != j and {may_stand} and not any(self.net.count(a, b) for a in self.Node for b in self.Node))
+        {bound}
+        self.round[i] += 1
+        self.net.send(i, j, self.Call(kind=2, round=self.round[i]))
+
+    @receive(net)
+    def hear(self, i, sender, call):
+        for k in {learners}:
+            self.round[k] = max(self.round[k], call.round)
+        self.chief = {winner}
+
+    @{other}
+    def other(self, i):
+        {action}
+
+    def leads(self, i):
+        return self.chief == i
+    def is_led(self):
+        return self.chief is not None
+    def lasting(self):
+        return reduce(or_, [eventually_always(atom(Rounds.leads, arguments=(i,))) for i in self.Node])
+
+    @temporal
+    def elects(self):
+        return eventually(self.is_led)
+    @temporal
+    def elects_again(self):
+        return leads_to(~atom(Rounds.is_led), self.is_led)
+    @temporal
+    def lasts(self):
+        return self.lasting()
+    @temporal
+    def lasts_if_left_alone(self):
+        return implies(eventually_always(~step("other")), self.lasting())
+"""
+
+
+def model_with_rounds(seed: int) -> Model:
+    choose = Random(seed).choice
+    bounded = [("Range(6)", f"within(self.round[i] < {most})") for most in (2, 5, "1 + i")]
+    rounds, bound = choose([("Counter(spread=1)", ""), ("Counter(spread=2)", ""), *bounded])
+    source = ROUNDS.format(
+        nodes=choose([2, 3, 3]),
+        rounds=rounds,
+        bound=bound,
+        order=choose(["FIFO", "ANY"]),
+        stand=choose(["'weak'", "'weak'", "'strong'", None]),
+        may_stand=choose(["self.chief is None", "self.chief != i", "self.chief in (None, i)"]),
+        learners=choose(["self.Node", "[i]", "[sender]"]),
+        winner=choose(["sender", "i", "sender if self.round[i] == call.round else None"]),
+        other=choose(["fault(i=Node)", "rule(i=Node)", "rule(i=Node, fair=None)"]),
+        action=choose(["pass", "when(self.chief == i); self.chief = None", "when(self.is_led()); self.chief = i"]),
+    )
+    return load_class(source)()
+
+
+def on_representatives(model: Model) -> bool:
+    """Compare with the search of all states, and return whether representatives sufficed."""
+    request = Request(model, "model", (), 1 << 30, threads=1)
+    some, whole = (ExplorerEngine().check(replace(request, options={"no_symmetry": off})) for off in (False, True))
+    assert verdicts(some) == verdicts(whole)
+    return some.figures.representatives is not None and not any(ONE_BY_ONE in note for note in some.notes)
+
+
+@pytest.mark.soundness
+@batches(5, full=24)
+def test_counters_and_horizons(seeds: range) -> None:
+    assert sum(on_representatives(model_with_rounds(seed)) for seed in seeds)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("bug", ["none", "no_restart", "candidate_stops"])
+def test_election_with_durations(bug: str) -> None:
+    question = {"crashes": 1, "bug": bug, "engine": "explorer", "bounded": True}
+    some, whole = (check(TimedRaft, **question, options={"no_symmetry": off}) for off in (False, True))
+    assert verdicts(some) == verdicts(whole)
+    assert str(some.verdict("recovery").failover) == str(whole.verdict("recovery").failover)
+    assert some.figures.representatives and not any(ONE_BY_ONE in note for note in some.notes)

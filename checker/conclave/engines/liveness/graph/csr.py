@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -12,7 +13,7 @@ from numpy.typing import ArrayLike, NDArray
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.kernel_calls import call
-from conclave.engines.liveness.graph.kernels_csr import reverse_edges
+from conclave.engines.liveness.graph.kernels_csr import copy_selected, count_selected, look_up, reverse_edges
 
 BoolArray = NDArray[np.bool_]
 Int32Array = NDArray[np.int32]
@@ -73,7 +74,7 @@ class Graph:
     def transitions(self) -> int:
         return int(self.targets.size)
 
-    @property
+    @cached_property
     def label_count(self) -> int:
         """One more than the highest label."""
         return int(self.labels.max()) + 1 if self.transitions else 0
@@ -102,8 +103,35 @@ class Graph:
         """Return the graph with only the transitions in the mask ``kept``."""
         if kept.all():
             return self
-        offsets = np.concatenate([[0], np.cumsum(kept)])[self.offsets]
-        return Graph(offsets, self.targets[kept], self.labels[kept], self.initial)
+        offsets = self._offsets_of(kept)
+        targets, labels = np.empty((2, offsets[-1] + 1), np.uint32)
+        call(copy_selected, self.targets, self.transitions, kept, targets)
+        call(copy_selected, self.labels, self.transitions, kept, labels)
+        return Graph(offsets, targets[:-1], labels[:-1], self.initial)
+
+    def diverted(self, avoided: BoolArray) -> Graph:
+        """Add a last state, to which the transitions with the ``avoided`` labels lead. They thus stay enabled."""
+        targets = self.targets
+        if avoided.any():
+            targets = np.where(self.labeled(avoided), np.uint32(self.states), targets)
+        return Graph(np.append(self.offsets, self.transitions), targets, self.labels, self.initial)
+
+    def labeled(self, labels: BoolArray) -> BoolArray:
+        """Return the mask of the transitions whose labels are in the mask ``labels``."""
+        assert labels.size >= self.label_count
+        found = np.empty(self.transitions, np.bool_)
+        call(look_up, np.ascontiguousarray(labels), self.labels, found.size, found)
+        return found
+
+    def origins(self, transitions: BoolArray) -> BoolArray:
+        """Return the mask of the states in which one of the transitions begins."""
+        return np.asarray(np.diff(self._offsets_of(transitions)) > 0)
+
+    def _offsets_of(self, kept: BoolArray) -> Int64Array:
+        assert kept.size == self.transitions
+        offsets = np.empty_like(self.offsets)
+        call(count_selected, self.offsets, self.states, kept, offsets)
+        return offsets
 
     @cached_property
     def terminal(self) -> BoolArray:
@@ -117,6 +145,13 @@ class Graph:
         sources = np.empty(self.transitions, np.uint32)
         call(reverse_edges, self.offsets, self.targets, self.states, offsets, sources, cursor)
         return offsets, sources
+
+
+def edges_from(offsets: Int64Array, states: NDArray[Any]) -> tuple[Int64Array, Int64Array]:
+    """Return the edges that begin in these states, and for each the index of its source among them."""
+    counts = offsets[states + 1] - offsets[states]
+    sources = np.repeat(np.arange(states.size), counts)
+    return np.arange(sources.size) + (offsets[states] - (np.cumsum(counts) - counts))[sources], sources
 
 
 def region_of(mask: BoolArray) -> Int32Array:

@@ -23,6 +23,35 @@ def mark_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, 
 
 
 @export
+def count_selected(offsets: Longs, states: int, selected: Bytes, counts: Longs) -> int:
+    """Write the offsets of the graph that has only the selected edges."""
+    count = 0
+    counts[0] = 0
+    for state in range(states):
+        for edge in range(offsets[state], offsets[state + 1]):
+            count += selected[edge]
+        counts[state + 1] = count
+    return count
+
+
+@export
+def copy_selected(values: Halves, edges: int, selected: Bytes, copies: Halves) -> int:
+    """Copy the selected values, without a branch. ``copies`` needs one extra slot."""
+    count = 0
+    for edge in range(edges):
+        copies[count] = values[edge]
+        count += selected[edge]
+    return count
+
+
+@export
+def look_up(table: Bytes, indices: Halves, count: int, values: Bytes) -> int:
+    for k in range(count):
+        values[k] = table[indices[k]]
+    return count
+
+
+@export
 def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, in_degree: Bytes, queue: Ints) -> int:
     """Repeatedly remove the vertices of in-degree 0. Return how many remain, or -1 if an in-degree overflows.
 
@@ -39,7 +68,7 @@ def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, i
             remaining += 1
             for edge in range(offsets[vertex], offsets[vertex + 1]):
                 count = in_degree[targets[edge]] + 1
-                if count == SETTLED:
+                if count == SETTLED and region[targets[edge]] >= 0:
                     return -1  # the in-degree does not fit into a byte
                 in_degree[targets[edge]] = count
 

@@ -72,6 +72,7 @@ class Labels:
         self.system = system
         # A key combines a label and a message, as ``label * span + message``.
         self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
+        self._tells_heads = messages is not None
         self.dense = messages is not None or system.labels > MAX_SPARSE_LABELS
         if self.dense:
             keys, self.of_transitions = _renumber(used, messages, system.labels, self._span)
@@ -117,7 +118,9 @@ class Labels:
             group = rule.fairness_group(block.arguments)
             if group is not None:
                 key = (group,)
-            elif growing and (erased := _without_counters(growing, block, label, message)):
+            elif (
+                growing and self._tells_message(block) and (erased := _without_counters(growing, block, label, message))
+            ):
                 if rule.fairness is not Fairness.STRONG:
                     continue
                 key = (*key[:2], *erased)  # the rule and its parameters, with the erased message
@@ -127,6 +130,10 @@ class Labels:
                 kinds.append(rule.fairness)
             group_of_label[index] = groups[key]
         return FairnessGroups(group_of_label, tuple(kinds))
+
+    def _tells_message(self, block: LabelBlock) -> bool:
+        """A label that stands for a whole FIFO link keeps its meaning while counters grow."""
+        return block.queue is None or self._tells_heads
 
     def choices(self) -> tuple[Int32Array, list[Rule]]:
         """Return the nondeterministic choice of each label, ignoring random outcomes, and the rule of each choice."""
@@ -253,7 +260,7 @@ def _occurring(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
 def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
     """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by its only handler.
 
-    Fairness must distinguish the messages on these links.
+    Fairness must distinguish the messages on these links. Normalizing its counters does not replace a message.
     """
     model = system.model
     links = {block.queue for block in system.blocks if block.queue is not None}
@@ -272,7 +279,7 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
 
         unstable.update(
             cell
-            for cell, update in instance.updates.items()
+            for cell, update in (instance.updates if instance.raw_updates is None else instance.raw_updates).items()
             if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
         )
     return frozenset({*unstable, *_contested_queues(system, links - unstable)})

@@ -13,7 +13,7 @@ s3 is no candidate, since the very next attempt might succeed. s2 is a candidate
 two. The caller continues beyond the horizon to find out whether the algorithm merely needs wider bounds.
 """
 
-from functools import cached_property
+from functools import cached_property, reduce
 from typing import NamedTuple
 
 import numpy as np
@@ -25,7 +25,7 @@ from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_fir
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.obligations import ProgressObligation
 from conclave.engines.liveness.run_graph import RunGraph
-from conclave.language.formulas.formula import Formula, StepAtom
+from conclave.language.formulas.formula import FALSE, Formula, Or, StepAtom
 
 
 class AttemptMasks(NamedTuple):
@@ -41,6 +41,8 @@ class NoProgressCandidates:
 
     def __init__(self, runs: RunGraph, valuation: Valuation, obligation: ProgressObligation, all_steps: bool) -> None:
         assert runs.sink is not None
+        for alternatives in ((obligation.start,), obligation.met, obligation.goals):
+            runs.require_symmetric(reduce(Or, alternatives, FALSE))
         self._runs = runs
         self._valuation = valuation
         self._obligation = obligation
@@ -51,9 +53,9 @@ class NoProgressCandidates:
         usable = graph
         if not all_steps:
             is_fair = runs.fairness.group_of_label >= 0
-            usable = graph.restricted(is_fair[graph.labels])
+            usable = graph.restricted(graph.labeled(is_fair))
         elif obligation.avoids_faults:
-            usable = graph.restricted(~runs.labels.faults()[graph.labels])
+            usable = graph.restricted(graph.labeled(~runs.labels.faults()))
         is_hopeless = ~exists_until(usable, self._goal_states(obligation.goals, usable))
         self._hopeless = usable.restricted(np.repeat(is_hopeless, np.diff(usable.offsets)))
         """The subgraph of the states that cannot reach a goal. It is closed under successors."""
@@ -154,8 +156,7 @@ class NoProgressCandidates:
         is_goal = np.zeros(graph.states, np.bool_)
         for goal in goals:
             if isinstance(goal, StepAtom):
-                edges = np.flatnonzero(self._valuation.steps[goal.name][graph.labels])
-                is_goal[np.searchsorted(graph.offsets, edges, side="right") - 1] = True
+                is_goal |= graph.origins(graph.labeled(self._valuation.steps[goal.name]))
             else:
                 is_goal[:-1] |= self._valuation.states(goal, graph.states - 1)
         return is_goal

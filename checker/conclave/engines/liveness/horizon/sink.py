@@ -74,8 +74,7 @@ class SinkGraph:
     @staticmethod
     def build(graph: Graph, is_horizon: BoolArray, beyond: CutTransitions, first: int) -> SinkGraph:
         """Replace the edges whose labels are in ``is_horizon`` by edges to the sink, labeled from ``first`` on."""
-        kept = ~is_horizon[graph.labels]
-        offsets = graph.offsets - np.searchsorted(np.flatnonzero(~kept), graph.offsets)
-        inner = Graph(offsets, graph.targets[kept], graph.labels[kept], graph.initial)
+        kept = graph.labeled(~is_horizon)
+        inner = graph.restricted(kept)
         extended = inner.with_edges(beyond.states, graph.states, beyond.indices + np.uint32(first), graph.states + 1)
-        return SinkGraph(extended, kept, offsets[beyond.states + 1])
+        return SinkGraph(extended, kept, inner.offsets[beyond.states + 1])

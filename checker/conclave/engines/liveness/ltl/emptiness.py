@@ -114,9 +114,14 @@ def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairS
     if core_size < 0 or core_size > MAX_CORE_FRACTION * arena.vertices:
         return _refine_sccs(arena, region, roots)
 
-    tree = breadth_first(arena.offsets, arena.targets, region, roots)
-    singletons = terminals[(tree.depth[terminals] >= 0) & ~on_cycles[terminals]]
-    core = on_cycles & (tree.depth >= 0)
+    tree = None
+    is_reached = region < 0
+    is_reached[roots] = True
+    if not is_reached.all():
+        tree = breadth_first(arena.offsets, arena.targets, region, roots)
+        is_reached = tree.depth >= 0
+    singletons = terminals[is_reached[terminals] & ~on_cycles[terminals]]
+    core = on_cycles & is_reached
     sccs = _refine_sccs(arena, np.where(core, region, np.int32(-1)), np.flatnonzero(core))
 
     vertices = np.concatenate([singletons.astype(np.int32), sccs.vertices])

@@ -7,20 +7,23 @@ formulas need the full graph.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from functools import cached_property
+from dataclasses import dataclass, field
+from functools import cached_property, reduce
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, find_vacuity
-from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.csr import Int32Array, Int64Array
+from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.labels import Labels
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
-from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.shortest_paths import PathTree
 from conclave.engines.liveness.graph.valuation import Valuation
+from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK
 from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs
 from conclave.engines.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
 from conclave.engines.liveness.run_graph import RunGraph
@@ -30,6 +33,7 @@ from conclave.engines.liveness.symmetry.symmetric_fairness import (
     Permutations,
     ThreadAnalysis,
     invert_rows,
+    unique_rows,
 )
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.memory.state_graph import weigh
@@ -39,21 +43,18 @@ from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 from conclave.engines.search.symmetry.renaming import Renaming
 from conclave.language.formulas.formula import (
-    Always,
+    TRUE,
     And,
     Atom,
     CtlFormula,
-    Eventually,
     Formula,
-    Implies,
-    Not,
     Or,
     StepAtom,
     is_ctl,
 )
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.semantics.transitions.expr import Terms
+from conclave.semantics.transitions.expr import Expr, Terms
 from conclave.semantics.transitions.system import Predicate
 
 MAX_PERMUTED_NODES = 8
@@ -77,6 +78,9 @@ class QuotientGraph(RunGraph):
         if self.can_permute_labels:  # include labels that occur only in permuted states
             self.labels = Labels(system, np.arange(system.labels, dtype=np.uint32), beyond=self._beyond.steps)
         self.formulas = FormulaSymmetry(self, search.prover)
+        self._inverses = np.empty(self.graph.transitions, np.uint32)
+        """The inverse permutation of each transition, packed into an integer, in the states that are ``_named``."""
+        self._named = np.zeros(self.graph.states, np.bool_)
 
     def evaluate(self, atoms: Sequence[Atom]) -> None:
         super().evaluate(atoms)
@@ -90,24 +94,56 @@ class QuotientGraph(RunGraph):
             self.formulas.require_invariant(formula, *operands)
             return super().decide(formula, valuation)
 
-        self.formulas.register(formula)
-        is_open = self.exploration.model.counting or self.sink is not None
-        has_too_many_nodes = self.search.symmetry.group.nodes > MAX_PERMUTED_NODES
-        if not self.can_permute_labels or has_too_many_nodes or is_open:
-            raise NeedsFullGraph  # growing counters change the fairness constraints
-
-        variant = self.ltl_graph
-        checker = _QuotientChecker(variant.graph, valuation, variant.fairness, self.free_memory, runs=self)
-        lasso = checker.counterexample(formula)
-        vacuous = find_vacuity(formula, checker.holds) if lasso is None else None
+        checker = self.checker(valuation)
+        lasso = checker.counterexample(self.weaken(formula))
+        vacuous = find_vacuity(formula, lambda part: checker.holds(self.weaken(part))) if lasso is None else None
         return TemporalResult(lasso is None, lasso, vacuous=vacuous)
+
+    def checker(self, valuation: Valuation, fairness: FairnessGroups | None = None) -> TemporalChecker:
+        has_too_many_nodes = self.search.symmetry.group.nodes > MAX_PERMUTED_NODES
+        if not self.can_permute_labels or has_too_many_nodes or not self._has_symmetric_horizon:
+            raise NeedsFullGraph
+        variant = self.graph_for(TRUE)
+        return _QuotientChecker(variant.graph, valuation, fairness or variant.fairness, self.free_memory, runs=self)
+
+    @cached_property
+    def _has_symmetric_horizon(self) -> bool:
+        """Whether a step is cut off exactly if its image is in the renamed state. Such steps count for fairness."""
+        if self.sink is None:
+            return True
+        if any(block.count > 1 for _, _, block in self._beyond.steps):  # the proof does not tell their messages apart
+            return False
+
+        system = self.exploration.system
+        terms = system.terms
+        steps = [(instance.rule, instance.arguments) for instance in system.instances]
+        conditions: defaultdict[object, list[Expr]] = defaultdict(list)
+        for cut in system.cut_off:
+            conditions[cut.block.rule, cut.block.arguments].append(cut.condition)
+        is_cut = [Predicate("", terms.or_(*conditions[step]), (), terms.false) for step in steps]
+
+        prover = self.search.prover
+        return conditions.keys() == set(steps) and all(
+            prover.maps_to(is_cut[k], is_cut[image], permutation)
+            for permutation, proved in prover.proved.items()
+            for k, image in enumerate(proved.images)
+        )
+
+    def require_symmetric(self, formula: Formula) -> None:
+        self.formulas.require_invariant(formula)
+
+    def renumbering(self, formulas: Sequence[Formula], transitions: Int64Array) -> NDArray[Any]:
+        action = self.action_on(FairnessGroups.none(self.labels.count), formulas)
+        distinct, index = unique_rows(self.permutations(transitions))
+        images = np.array([action(tuple(row)) for row in distinct.tolist()], np.uint8)
+        return images.reshape(len(distinct), len(formulas))[index]
 
     def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool:
         self.formulas.require_invariant(formula)
         return super().holds_somewhere(formula, valuation)
 
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
-        numbers = [initial, *(self.ltl_graph.original(target) for _, target in steps)]
+        numbers = [initial, *(self.graph_for(TRUE).original(target) for _, target in steps)]
         states, labels = self.search.runs.lift(np.stack([self.search.quotient.state(number) for number in numbers]))
         return self.exploration.decode_path(states, labels)
 
@@ -117,27 +153,47 @@ class QuotientGraph(RunGraph):
         return initial, steps, lasso.prefix_length
 
     def permutations(self, transitions: Int64Array) -> Permutations:
-        """Return the permutation that each of these transitions of ``ltl_graph`` applies to the nodes."""
-        return invert_rows(unpack_names(self._packed_inverses[transitions], self.search.symmetry.group.nodes))
+        """Return the permutation that each of these transitions of the graph for LTL applies to the nodes."""
+        nodes = self.search.symmetry.group.nodes
+        extended = self.graph_for(TRUE).graph
+        is_step = extended.labels[transitions] < self.labels.steps
+        sources = np.searchsorted(extended.offsets, transitions[is_step], side="right") - 1
+        self._name(sources)
 
-    @cached_property
-    def _packed_inverses(self) -> NDArray[np.uint32]:
-        """The inverse permutation of each transition, packed into an integer."""
-        search = self.search
-        offsets = self.graph.offsets
-        address = search.symmetry.names_step
-        threads = self.exploration.request.threads
+        # In both graphs, the steps of the model come first among the transitions of a state.
+        inverses = np.full(transitions.size, pack_names(range(nodes)), np.uint32)
+        positions = transitions[is_step] - extended.offsets[sources]
+        inverses[is_step] = self._inverses[self.graph.offsets[sources] + positions]
+        return invert_rows(unpack_names(inverses, nodes))
 
-        inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
-        if self.ltl_graph.graph.transitions > inverses.size:  # stuttering edges get the identity
-            identity = pack_names(range(search.symmetry.group.nodes))
-            inverses = np.insert(inverses, offsets[self.ltl_graph.idle + 1], identity)
-        return inverses
+    def _name(self, states: Int64Array) -> None:
+        """Find the permutations of the transitions of these states. That costs as much as it did in the search."""
+        wanted = np.zeros_like(self._named)
+        wanted[states] = ~self._named[states]
+        if wanted.any():
+            search = self.search
+            offsets = self.graph.offsets
+            threads = self.exploration.request.threads
+            inverses = weigh(search.quotient, search.symmetry.names_step, offsets, (1 << 32) - 1, threads, wanted)
+            np.copyto(self._inverses, inverses, where=np.repeat(wanted, np.diff(offsets)))
+            self._named |= wanted
 
-    def permute_groups(self, perm: Permutation) -> Int64Array:
+    def action_on(self, fairness: FairnessGroups, formulas: Sequence[Formula]) -> GroupAction:
+        """Return the action of the symmetries on the fairness groups, followed by the formulas."""
+        renamed = self.formulas.images_of(formulas)
+        if renamed is None:
+            raise NeedsFullGraph
+
+        images = {}
+        for permutation, indices in zip(self.search.prover.proved, renamed, strict=True):
+            groups = self._permute_groups(fairness, permutation)
+            images[permutation] = np.concatenate([groups, groups.size + np.array(indices, np.int64)])
+        return GroupAction(self.search.symmetry.group, images)
+
+    def _permute_groups(self, fairness: FairnessGroups, perm: Permutation) -> Int64Array:
         """Return the image of each fairness group under a proved symmetry."""
         system = self.exploration.system
-        group_of = self.fairness.group_of_label
+        group_of = fairness.group_of_label[: system.labels]  # a step that is cut off has the group of its instance
         label_image = np.arange(system.labels)
         for k, image in enumerate(self.search.prover.proved[perm].images):
             source = system.instances[k]
@@ -148,11 +204,11 @@ class QuotientGraph(RunGraph):
                 messages = self._permute_messages(source.rule, perm)
             label_image[source.label : source.label + messages.size] = target.label + messages
 
-        group_image = np.arange(self.fairness.groups)
+        group_image = np.arange(fairness.groups)
         fair_labels = np.flatnonzero(group_of >= 0)
         group_image[group_of[fair_labels]] = group_of[label_image[fair_labels]]
         # The image is well defined only if all labels of a group go to one group.
-        if (group_image[group_of[fair_labels]] != group_of[label_image[fair_labels]]).any():
+        if (group_image[group_of[fair_labels]] != group_of[label_image[fair_labels]]).any() or -1 in group_image:
             raise NeedsFullGraph
         return group_image
 
@@ -179,9 +235,8 @@ class _QuotientChecker(TemporalChecker):
     """A checker that finds the fair SCCs of the quotient graph by thread analysis."""
 
     runs: QuotientGraph
-    action: GroupAction = field(init=False)
-    avoided: BoolArray | None = None
-    """The labels that are assumed to be taken only finitely often. None of them is fair."""
+    recur: Sequence[Formula] = ()
+    """The acceptance sets of the current search."""
     threads: ThreadAnalysis = field(init=False)
 
     def holds(self, formula: Formula) -> bool:
@@ -192,66 +247,33 @@ class _QuotientChecker(TemporalChecker):
         return False  # a loop of representatives does not show whether the concrete run is fair
 
     def counterexample(self, formula: Formula) -> Lasso | None:
-        finite_steps, formula = split_finiteness_premise(formula)
-        if finite_steps is not None:
-            self.avoided = self.valuation.steps[finite_steps.name]
-            is_fair = (self.fairness.group_of_label[self.avoided] >= 0).any()
-            if is_fair or not self.runs.formulas.is_invariant(finite_steps):
+        runs = self.runs
+        for shape in map(shape_of, conjuncts(formula)):
+            if shape is None:
                 raise NeedsFullGraph
-
-        for part in conjuncts(formula):
-            shape = shape_of(part)
-            if shape is None or (finite_steps is not None and shape.trigger is not None):
-                raise NeedsFullGraph
-            self.action = self._group_action(shape, self.runs)
             violation = self.find_violating_sccs(shape)
             if violation is not None:
+                if shape.forbidden:  # the lifted prefix may take any step between two orbits
+                    raise NeedsFullGraph
                 _, fair, tree = violation
                 assert isinstance(fair, AnnotatedFairSccs)
-                return lift_lasso(self.runs.search, self.runs.ltl_graph, self.threads, fair, tree)
+                avoided = self.labels_of(shape.ceasing)
+                return lift_lasso(runs.search, runs.graph_for(TRUE), self.threads, fair, tree, avoided)
         return None
 
+    def find_violating_sccs(self, shape: FormulaShape) -> tuple[Arena, FairSccs, PathTree] | None:
+        trigger = TRUE if shape.trigger is None else shape.trigger
+        for part in (shape.first, trigger, shape.hold, shape.lasting, *shape.forbidden, *shape.ceasing):
+            self.runs.require_symmetric(part)
+        self.recur = shape.recur
+        return super().find_violating_sccs(shape)
+
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
+        """The arena must number its edges as the graph does."""
         runs = self.runs
-        tree = None
-        permutations = self.runs.permutations
-        if self.avoided is not None:  # the prefix may still take these steps
-            tree = breadth_first(arena.offsets, arena.targets, region, roots)
-            roots = np.flatnonzero(tree.depth >= 0)
-            is_kept = ~self.avoided[arena.labels]
-            kept = np.flatnonzero(is_kept)
-            offsets = np.concatenate([[0], np.cumsum(is_kept)])[arena.offsets]
-            arena = replace(arena, offsets=offsets, targets=arena.targets[kept], labels=arena.labels[kept])
-            permutations = lambda transitions: runs.permutations(kept[transitions])  # noqa: E731
-
-        self.threads = ThreadAnalysis(arena, runs.search.symmetry.group.nodes, permutations, self.action)
-        return replace(self.threads.fair_sccs(region, roots), tree=tree)
-
-    def _group_action(self, shape: FormulaShape, runs: QuotientGraph) -> GroupAction:
-        """Return the action of the symmetries on the fairness groups and acceptance sets."""
-        invariants = [shape.hold, shape.first]
-        if shape.trigger is not None:
-            invariants.append(shape.trigger)
-        recur = runs.formulas.images_of(shape.recur)
-        if recur is None or not all(map(runs.formulas.is_invariant, invariants)):
-            raise NeedsFullGraph
-
-        images = {}
-        for permutation, recur_image in zip(runs.search.prover.proved, recur, strict=True):
-            groups = runs.permute_groups(permutation)
-            images[permutation] = np.concatenate([groups, groups.size + np.array(recur_image, np.int64)])
-        return GroupAction(runs.search.symmetry.group, images)
-
-
-def split_finiteness_premise(formula: Formula) -> tuple[StepAtom | None, Formula]:
-    """Split ``FG !step -> rest`` into the step atom and ``rest``. Without such a premise, the atom is None."""
-    match formula:
-        case Implies(Eventually(Always(Not(StepAtom() as steps))), rest):
-            return steps, rest
-        case Or(left, Eventually() as right):
-            finite_steps, rest = split_finiteness_premise(left)
-            return finite_steps, Or(rest, right)
-    return None, formula
+        action = runs.action_on(self.fairness, self.recur)
+        self.threads = ThreadAnalysis(arena, runs.search.symmetry.group.nodes, runs.permutations, action)
+        return self.threads.fair_sccs(region, roots)
 
 
 class FormulaSymmetry:
@@ -261,7 +283,7 @@ class FormulaSymmetry:
         self._runs = runs
         self._prover = prover
         self._predicates: dict[Atom, Predicate] = {}
-        self._images: list[dict[AnyAtom, AnyAtom]] = [{} for _ in prover.proved]
+        self._images: list[dict[AnyAtom, AnyAtom]] = [{IN_SINK: IN_SINK, TO_SINK: TO_SINK} for _ in prover.proved]
 
     def register(self, formula: Formula) -> None:
         """Compute the image of each atom of ``formula`` under each symmetry."""
@@ -279,6 +301,7 @@ class FormulaSymmetry:
 
     def images_of(self, formulas: Sequence[Formula]) -> list[list[int]] | None:
         """Return how each symmetry permutes ``formulas``, as indices, or None if an image is not among them."""
+        self.register(reduce(Or, formulas, TRUE))
         originals = [_canonical_key(formula, None) for formula in formulas]
         renamed = [[_canonical_key(formula, images) for formula in formulas] for images in self._images]
         if not all(key in originals for keys in renamed for key in keys):
@@ -295,9 +318,9 @@ class FormulaSymmetry:
         if isinstance(atom, StepAtom):
             images = self._prover.proved[tuple(permutation)].images
             instances = self._instances(atom)
-            image_instances = isinstance(image, StepAtom) and self._instances(image)
+            image_instances = isinstance(image, StepAtom) and image != TO_SINK and self._instances(image)
             return instances is not None and {images[k] for k in instances} == image_instances
-        if isinstance(image, StepAtom) or atom.predicate is not image.predicate:
+        if isinstance(image, StepAtom) or atom.predicate is None or atom.predicate is not image.predicate:
             return False
         return self._prover.maps_to(self._compile(atom), self._compile(image), permutation)
 

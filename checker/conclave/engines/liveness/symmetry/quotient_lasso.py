@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.engines.liveness.graph.csr import STUTTER, Graph, Int64Array
+from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
 from conclave.engines.liveness.graph.shortest_paths import PathTree
@@ -90,8 +90,7 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     member_index = np.full(arena.vertices, -1, np.int64)
     member_index[members] = np.arange(size)
     counts = arena.offsets[members + 1] - arena.offsets[members]
-    sources = np.repeat(np.arange(size), counts)
-    edges = np.arange(sources.size) + np.repeat(arena.offsets[members] - (np.cumsum(counts) - counts), counts)
+    edges, sources = edges_from(arena.offsets, members)
     targets = member_index[arena.targets[edges]]
     inner = np.flatnonzero(targets >= 0)
 
@@ -130,11 +129,17 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
 
 
 def lift_lasso(
-    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, fair: AnnotatedFairSccs, tree: PathTree
+    search: QuotientSearch,
+    ltl_graph: StutteringGraph,
+    threads: ThreadAnalysis,
+    fair: AnnotatedFairSccs,
+    tree: PathTree,
+    avoided: BoolArray,
 ) -> QuotientLasso:
     """Return a short concrete lasso into one of the fair SCCs, or raise ``NeedsFullGraph`` if all are too large.
 
     ltl_graph: the quotient graph with stuttering edges.
+    avoided: the labels that the loop must not take.
     """
     depth = tree.depth.astype(np.int64)
     candidates: list[_Candidate] = []
@@ -154,7 +159,9 @@ def lift_lasso(
 
     if not candidates:
         raise NeedsFullGraph
-    return _concretize(search, ltl_graph, threads, tree, min(candidates, key=lambda candidate: candidate.length))
+    return _concretize(
+        search, ltl_graph, threads, tree, min(candidates, key=lambda candidate: candidate.length), avoided
+    )
 
 
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Candidate]:
@@ -170,10 +177,17 @@ def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Cand
 
 
 def _concretize(
-    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, tree: PathTree, choice: _Candidate
+    search: QuotientSearch,
+    ltl_graph: StutteringGraph,
+    threads: ThreadAnalysis,
+    tree: PathTree,
+    choice: _Candidate,
+    avoided: BoolArray,
 ) -> QuotientLasso:
     """Replay a run of representatives as a run of the model."""
     numbers = [ltl_graph.original(vertex) for vertex in tree.path(choice.entry)]
+    if numbers[-1] == search.representatives:  # the sink, which stands for no state
+        raise NeedsFullGraph
     if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
         numbers.pop()  # stuttering is not a step
 
@@ -194,7 +208,7 @@ def _concretize(
             group = -1 if label == 0 else int(groups[label - 1])
             successors, options = search.runs.successors(states[-1])
             fits = (successors == target).all(axis=1) & (threads.arena.fairness.group_of_label[options] == group)
-            index = int(np.flatnonzero(fits)[0])
+            index = int(np.flatnonzero(fits & ~avoided[options])[0])
             states.append(successors[index].copy())
             labels.append(int(options[index]))
 

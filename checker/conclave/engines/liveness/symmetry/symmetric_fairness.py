@@ -28,7 +28,7 @@ from itertools import pairwise
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array, edges_from
 from conclave.engines.liveness.graph.scc import Sccs, find_sccs
 from conclave.engines.liveness.graph.shortest_paths import breadth_first
 from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
@@ -78,10 +78,13 @@ class ThreadAnalysis:
     def fair_sccs(self, region: Int32Array, roots: Int64Array) -> AnnotatedFairSccs:
         """Return all fair SCCs that are reachable from ``roots`` without leaving the root's region."""
         arena = self.arena
-        core_size, _ = trim_acyclic(arena, region)
+        core_size, on_cycles = trim_acyclic(arena, region)
         terminals = accepting_terminals(arena, region)
-        if terminals.size:
-            terminals = terminals[breadth_first(arena.offsets, arena.targets, region, roots).depth[terminals] >= 0]
+        if terminals.size or core_size > 0:
+            is_reached = breadth_first(arena.offsets, arena.targets, region, roots).depth >= 0
+            terminals = terminals[is_reached[terminals]]
+            if core_size > 0:
+                roots = np.flatnonzero(on_cycles & is_reached)
 
         sccs: list[AnnotatedScc] = []
         while core_size != 0 and roots.size:
@@ -106,9 +109,11 @@ class _CyclicSccs:
         self.threads = threads
         self.arena = threads.arena
 
-        sources = np.repeat(np.arange(self.arena.vertices), np.diff(self.arena.offsets))
+        vertices = np.flatnonzero(component >= 0)
+        edges, sources = edges_from(self.arena.offsets, vertices)
+        sources = vertices[sources]
         source_scc = component[sources]
-        is_inner = (source_scc == component[self.arena.targets]) & (source_scc >= 0)
+        is_inner = source_scc == component[self.arena.targets[edges]]
 
         is_cyclic = np.zeros(bounds.size, np.bool_)  # the last entry stands for SCC -1
         is_cyclic[source_scc[is_inner]] = True
@@ -117,10 +122,11 @@ class _CyclicSccs:
 
         self.members = [order[bounds[k] : bounds[k + 1]] for k in np.flatnonzero(is_cyclic)]
         self.count = len(self.members)
-        self.edges = np.flatnonzero(is_cyclic[source_scc])
+        is_kept = is_cyclic[source_scc]
+        self.edges = edges[is_kept]
         """The edges that start in these SCCs. ``sources`` and ``is_inner`` are parallel to this array."""
-        self.sources = sources[self.edges]
-        self.is_inner = is_inner[self.edges]
+        self.sources = sources[is_kept]
+        self.is_inner = is_inner[is_kept]
 
     def classify(self) -> tuple[list[AnnotatedScc], Int32Array]:
         """Return the fair SCCs, and the regions to decompose again for strong fairness."""
@@ -159,14 +165,16 @@ class _CyclicSccs:
         # The frame of a vertex is that of its parent, followed by the tree edge between them.
         edge_to = np.zeros(arena.vertices, np.int64)
         is_tree_edge = (tree.parent[targets] == sources) & (tree.depth[targets] > 0)
-        edge_to[targets[is_tree_edge]] = inner[is_tree_edge]
+        edge_to[targets[is_tree_edge]] = np.flatnonzero(is_tree_edge)
+        permutations = self.threads.permutations(inner)
 
         frames = np.tile(np.arange(self.threads.nodes, dtype=np.uint8), (arena.vertices, 1))
-        by_depth = np.argsort(tree.depth, kind="stable")
+        members = np.concatenate(self.members)
+        by_depth = members[np.argsort(tree.depth[members], kind="stable")]
         starts = np.searchsorted(tree.depth[by_depth], np.arange(1, int(tree.depth.max()) + 2))
         for begin, end in pairwise(starts.tolist()):
             level = by_depth[begin:end]
-            frames[level] = _compose(frames[tree.parent[level]], self.threads.permutations(edge_to[level]))
+            frames[level] = _compose(frames[tree.parent[level]], permutations[edge_to[level]])
         return frames
 
     def _generators(self, frames: Permutations) -> dict[int, list[Permutation]]:

@@ -14,7 +14,7 @@ import sys
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
@@ -30,6 +30,8 @@ from conclave.semantics.native.kernels import structs
 
 _CHUNK = 1 << 15
 """Maximum number of states per task. Python can handle signals between tasks."""
+_MAX_GAP = 32
+"""Going through this many states takes about as long as another call of a kernel."""
 
 
 @dataclass(frozen=True)
@@ -165,15 +167,23 @@ def has_expanded(search: MemorySearch, levels: int | None) -> bool:
 
 
 def evaluate(
-    search: MemorySearch, address: int, threads: int | None = None, levels: int | None = None, part: int = 0
+    search: MemorySearch,
+    address: int,
+    threads: int | None = None,
+    levels: int | None = None,
+    part: int = 0,
+    wanted: NDArray[np.bool_] | None = None,
 ) -> NDArray[np.uint64]:
-    """Evaluate one part of the check function at ``address`` in every state, or in the first ``levels`` levels."""
+    """Evaluate one part of the check function at ``address`` in every state, or in the first ``levels`` levels.
+
+    With a mask of ``wanted`` states, others may be skipped, and get 0.
+    """
     states = search.states if levels is None else int(search.numbering().starts[levels].sum())
-    masks = np.empty(states, np.uint64)
+    masks = np.zeros(states, np.uint64)
 
     def evaluate_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
         start = masks.ctypes.data
-        for chunk in chunks:
+        for chunk in _covering(chunks, wanted):
             target = start + 8 * chunk.first
             search.kernels.evaluate_states(search.control, scratch.fields, address, part, *chunk.span, target)
 
@@ -183,12 +193,17 @@ def evaluate(
 
 
 def weigh(
-    search: MemorySearch, address: int, offsets: NDArray[np.int64], max_weight: int, threads: int | None = None
+    search: MemorySearch,
+    address: int,
+    offsets: NDArray[np.int64],
+    max_weight: int,
+    threads: int | None = None,
+    wanted: NDArray[np.bool_] | None = None,
 ) -> NDArray[Any]:
     """Return the weight of each transition of the graph with these ``offsets``.
 
     The function at ``address`` is a step function that writes weights instead of labels. Raises ``RuntimeError`` if its
-    transitions differ from the graph's.
+    transitions differ from the graph's. With a mask of ``wanted`` states, the weights in other states are arbitrary.
     """
     weights = np.empty(int(offsets[-1]), np.min_scalar_type(max_weight))
     offsets = np.ascontiguousarray(offsets, np.int64)
@@ -197,7 +212,7 @@ def weigh(
         target = weights.ctypes.data
         size = weights.itemsize
         start = offsets.ctypes.data
-        for chunk in chunks:
+        for chunk in _covering(chunks, wanted):
             arguments = *chunk.span, start + 8 * chunk.first, target, size
             if search.kernels.weigh_states(search.control, scratch.fields, address, *arguments) >= 0:
                 raise RuntimeError("the weighed steps of a state differ from those of the graph")
@@ -205,6 +220,19 @@ def weigh(
     for _ in _map_ranges(search, weigh_ranges, threads):
         pass
     return weights
+
+
+def _covering(chunks: Sequence[_StateRange], wanted: NDArray[np.bool_] | None) -> Iterator[_StateRange]:
+    """Yield parts of the ranges that contain all wanted states."""
+    if wanted is None:
+        yield from chunks
+        return
+    for chunk in chunks:
+        found = np.flatnonzero(wanted[chunk.first : chunk.first + chunk.end - chunk.begin])
+        if found.size:
+            gaps = np.flatnonzero(np.diff(found) > _MAX_GAP)
+            for first, last in zip(found[[0, *gaps + 1]].tolist(), found[[*gaps, -1]].tolist(), strict=True):
+                yield replace(chunk, begin=chunk.begin + first, end=chunk.begin + last + 1, first=chunk.first + first)
 
 
 T = TypeVar("T")

@@ -13,8 +13,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
-from functools import cached_property
+from dataclasses import dataclass, replace
+from functools import cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any
 
@@ -33,13 +33,14 @@ from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.successors import Words, successors
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.expr import Expr, Terms, TooLarge, cells_in
-from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
+from conclave.semantics.transitions.system import Instance, Normalizer, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.engines.search.symmetry.step_matching import StepMatcher, StepSummary
 
 MIN_SAMPLE = 25
 MAX_SAMPLE = 100
+_LATER_SAMPLE = 8
 
 TERMS_PER_STATE = 150
 """The more ``terms`` a proof would compare, the larger the sample: a tie between nodes may show in few states."""
@@ -103,11 +104,11 @@ class SymmetryProver:
                 predicates.append(system.start)
             if not all(self._preserves(predicate, renamed, cache) for predicate in predicates):
                 return False
-            if not self._commutes_with_resets(renaming, renamed):
+            if not self._commutes_with_resets(renaming, renamed) or not self._commutes_with_shifts(renaming, renamed):
                 return False
 
-            before = [self._step_then_permute(renaming, renamed, instance) for instance in system.instances]
-            after = [self._permute_then_step(renamed, cache, instance) for instance in system.instances]
+            before = [self._step_then_permute(renaming, renamed, instance) for instance in self._steps]
+            after = [self._permute_then_step(renamed, cache, instance) for instance in self._steps]
             images = self._matcher.images(before, after, renamed)
         except (UnsupportedType, TooLarge, RecursionError):
             # Without a proof, the permutation counts as no symmetry, which costs only time.
@@ -173,6 +174,46 @@ class SymmetryProver:
 
     def _normalize(self, expr: Expr) -> Expr:
         return self._terms.rebuild(expr, self._cells, self._cache)
+
+    @cached_property
+    def _steps(self) -> list[Instance]:
+        """The instances without the normalization of counters, which would make each depend on the whole state.
+
+        A negative ``advances`` keeps these from matching a step that is not normalized.
+        """
+        system = self.system
+        return [
+            step
+            if step.raw_updates is None or step.raw_updates.keys() & system.constants.keys()
+            else replace(step, updates=step.raw_updates, advances=system.terms.int(-1))
+            for step in system.instances
+        ]
+
+    @cached_property
+    def _normalizer(self) -> Normalizer | None:
+        return None if self.system.normalizer is None else self.system.normalizer()
+
+    def _commutes_with_shifts(self, renaming: Renaming, renamed: Cells) -> bool:
+        """Return whether a permutation commutes with the normalization of counters.
+
+        That treats all messages in queues alike, and subtracts the same from all live counters of a kind. So only
+        which counters are dead can tell nodes apart, and a shift by 0 shows that.
+        """
+        normalizer = self._normalizer
+        if normalizer is None:
+            return True
+        terms = self._terms
+
+        def normalized(cells: Cells) -> tuple[list[Expr], Cells]:
+            rebuild = partial(terms.rebuild, cells=cells, cache=dict.fromkeys(normalizer.shifts, terms.int(0)))
+            updates = {number: rebuild(expr) for number, expr in normalizer.updates.items()}
+            return [*map(rebuild, normalizer.minima)], cells | updates
+
+        minima, after = normalized(self._cells)
+        permuted_minima, permuted_first = normalized(renamed)
+        shifted_first = renaming.state(self.system, after, self.system.places)
+        pairs = [(expr, permuted_first[number]) for number, expr in shifted_first.items()]
+        return self._matcher.are_equal([*zip(minima, permuted_minima, strict=True), *pairs])
 
     def _commutes_with_resets(self, renaming: Renaming, renamed: Cells) -> bool:
         """Return whether resetting all dead cells and then permuting gives what the other order gives."""
@@ -250,7 +291,7 @@ class SampledStates:
         renaming = Renaming(Terms(), self._node, permutation)
         if any(self._differs(renaming, state) for state in self._states):
             return True
-        del self._states[MIN_SAMPLE:]  # a model with one symmetry rarely hides an asymmetry
+        del self._states[_LATER_SAMPLE:]  # a model with one symmetry rarely hides an asymmetry
         return False
 
     def _differs(self, renaming: Renaming, state: Words) -> bool:

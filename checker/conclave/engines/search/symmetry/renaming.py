@@ -154,7 +154,7 @@ class Renaming:
 
     def _concrete_messages(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename the concrete contents of a link, queue or bag."""
-        if value_type.is_scalar:  # what the clock notes about a link
+        if value_type.is_scalar or not value:  # a scalar is what the clock notes about a link
             return value
         if isinstance(value_type, SentSetType):
             renamed = {self._image(declared, value_type.domain, message) for message in value}
@@ -225,6 +225,8 @@ class Renaming:
     def _queue(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         terms = self.terms
         queue = leaves[0]
+        if not mentions_nodes(declared, self.node):
+            return [queue]
 
         packed = [terms.item(queue, terms.int(k)) for k in range(value_type.capacity)]
         items = [self._packed(declared, value_type.element_type, item) for item in packed]

@@ -63,6 +63,9 @@ class StepMatcher:
         unmatched = _by_link(rhs, [k for indices in candidates.values() for k in indices])
         for group in _by_link(lhs, [k for k in range(len(lhs)) if k not in matching]):
             steps = [lhs[k] for k in group]
+            # The partner nearly always changes the same cells, and each other candidate costs a query.
+            changed = dict(steps[0].after).keys()
+            unmatched.sort(key=lambda other: len(changed ^ dict(rhs[other[0]].after).keys()))
             partners = (other for other in unmatched if self._groups_agree(steps, [rhs[k] for k in other], renamed))
             partner = next(partners, None)
             if partner is None:

@@ -12,7 +12,6 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
 from conclave.engines.search.memory.memory_search import MemorySearch, start_search
 from conclave.language.data.domains import Domain
-from conclave.language.formulas.formula import is_ctl
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.transitions.expr import subterms
 
@@ -26,12 +25,11 @@ if TYPE_CHECKING:
 
 DETECT_AFTER = 3_000_000
 """Transitions after which detecting symmetry pays off: one or two seconds of search."""
+_USUAL_WORDS = 2
+"""A wider state makes each transition slower, so fewer suffice."""
 
 _WORTHWHILE_FACTOR = 3
 """Without a state graph, a search that seems to end within this many times as many is faster than the detection."""
-
-POSTPONE_FACTOR = 10
-"""Detection is postponed by this factor if LTL properties will need all states anyway."""
 
 MIN_DETECTION_SECONDS = 0.2
 """An attempt has this long, or more from the budget of speculation, but not much more than the search so far."""
@@ -68,13 +66,10 @@ class SymmetryReduction:
         self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
 
-        formulas = request.selection.temporal if native.system.model.counting else ()
         if native.system.reduction:  # its transitions are slower, and it needs no second search for temporal properties
             self._detect_after = DETECT_AFTER // 10
-        elif any(not is_ctl(formula) for _, formula in formulas):
-            self._detect_after = DETECT_AFTER * POSTPONE_FACTOR
         else:
-            self._detect_after = DETECT_AFTER
+            self._detect_after = DETECT_AFTER * _USUAL_WORDS // max(native.words, _USUAL_WORDS)
 
         self._new_search = new_search
         self._reduced: QuotientSearch | None = None
@@ -104,7 +99,15 @@ class SymmetryReduction:
     @cached_property
     def _terms(self) -> int:
         steps = self._native.system.instances
-        return len(subterms([expr for step in steps for expr in (step.guard, step.error, *step.updates.values())]))
+        return len(
+            subterms(
+                [
+                    expr
+                    for step in steps
+                    for expr in (step.guard, step.error, *(step.raw_updates or step.updates).values())
+                ]
+            )
+        )
 
     def _detect_if_affordable(self) -> None:
         model = self._native.system.model
