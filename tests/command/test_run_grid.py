@@ -111,3 +111,8 @@ def test_suites_diff_and_faults_tell_the_failover(conclave, tmp_path):
     assert status == 1 and "without a leader: expected 20, found 40" in output
     assert "without a leader: 20 → 40 (slower)" in conclave("diff handover.py slower.py")[1]
     assert '"time": 20' in conclave("faults ./handover.py --json")[1]
+
+
+def test_proposed_commands_keep_the_step_and_the_engine(conclave):
+    assert "write enter=10..30:10" in conclave("run ./handover.py enter=30..10:10")[1]
+    assert "--property uniqueness --engine explorer" in conclave("run ./handover.py enter=10..10 --engine explorer")[1]

@@ -39,11 +39,10 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
     unfit = [name for name in (*_ABOUT_ONE_RUN, *formats) if getattr(args, name, None)]
     unfit += [name for name in options if name not in (*OPTIONS, "cluster")]
     if unfit:
-        raise UsageError(
-            f"--{unfit[0].replace('_', '-')} is about one configuration: give a value in place of each range"
-        )
+        flag = unfit[0].replace("_", "-")
+        raise UsageError(f"--{flag} is about one configuration: give a value in place of each range")
 
-    with suppress(KeyboardInterrupt):  # the finished cells are shown, and the cache keeps them
+    with suppress(KeyboardInterrupt):  # the finished cells are shown
         _check(args, model, grid, dict(options))
     cells = list(grid.cells.values())
     if all(cell.result is not None and cell.result.mistake for cell in cells):
@@ -107,15 +106,12 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
 
     yield from _grouped(holding, _limits)
     yield from _grouped([cell for cell in cells if cell.failures], _failures)
-    yield from _grouped(
-        [cell for cell in cells if cell.outcome is Outcome.UNKNOWN], lambda cell: [f"? {cell.obstacle}"]
-    )
-    yield from _grouped(
-        cells, lambda cell: () if cell.run is None else (f"warning: {w.problem}" for w in cell.run.warnings)
-    )
-
+    unknown = [cell for cell in cells if cell.outcome is Outcome.UNKNOWN]
+    yield from _grouped(unknown, lambda cell: [f"? {cell.obstacle}"])
+    yield from _grouped(cells, _warnings)
     if (border := grid.at_border()) is not None:
         options = ["--property", border.failures[0].property, *["--bounded"] * args.bounded]
+        options += ["--engine", args.engine] if args.engine else []
         yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
 
 
@@ -124,6 +120,10 @@ def _limits(cell: Cell) -> Iterator[str]:
     if caveat := caveat_of(cell.run.verdicts):
         yield f"✓ holds{caveat}"
     yield from (f"✓ assumed: {line}" for line in cell.run.assumptions)
+
+
+def _warnings(cell: Cell) -> list[str]:
+    return [] if cell.run is None else [f"warning: {warning.problem}" for warning in cell.run.warnings]
 
 
 def _failures(cell: Cell) -> Iterator[str]:

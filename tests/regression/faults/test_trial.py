@@ -1,15 +1,19 @@
 """The shares of a row's jobs follow what is known of the row."""
 
 from dataclasses import replace
+from itertools import permutations
 
 import pytest
 
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.faults.faults import NO_FAULT
 from conclave.regression.faults.job import Report
-from conclave.regression.faults.rows import FaultRow, Violation
+from conclave.regression.faults.rows import FaultRow, Violation, caveat_of
 from conclave.regression.faults.trial import SWEEP_SHARE, Job, Trial
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import SIMULATE
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
 
 
 @pytest.mark.parametrize(("outcome", "comes_first"), [(Outcome.VIOLATED, True), (Outcome.MODEL_ERROR, False)])
@@ -54,3 +58,15 @@ def test_a_row_names_what_grows_unless_its_search_gets_through():
     assert trial.why_unknown("out of time").endswith("No proof: term keeps growing")
     trial.take(trial.search, Report(row=replace(trial.row, undecided=("recovery",))))
     assert "growing" not in trial.why_unknown("out of time")
+
+
+def test_of_several_bounds_on_one_fault_a_row_names_the_lowest():
+    model = ChangRoberts()
+    run = Run(model, "", {}, (VerdictBuilder(SIMULATE, model).build(NO_MODEL_ERROR, Outcome.HOLDS),))
+
+    def proof(budget):
+        bound = Assumption(AssumptionKind.EARLY_TIMEOUTS, covered=budget, condition=f"budget {budget}")
+        return run.with_assumptions(lambda _: [bound]).verdicts[0]
+
+    for budgets in permutations((1, 3, None), 2):
+        assert caveat_of([*map(proof, budgets)]) == f" in runs with budget {min(filter(None, budgets))}"

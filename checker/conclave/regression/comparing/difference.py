@@ -23,6 +23,7 @@ from conclave.base.errors import ModelFault
 from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
+from conclave.language.model import Model
 from conclave.language.rules import Timing
 from conclave.language.timeouts.clock import clock_of
 from conclave.regression.comparing.observations import (
@@ -229,7 +230,8 @@ def behavior_difference(
                 after = _ExploredVersion(new, shared, observed, table)
 
             only_old, only_new = _unmatched_runs(before.behavior, after.behavior)
-            if only_old is None and only_new is None and _have_same_ticks(old, new):
+            tick = resolution_of(old.model)
+            if only_old is None and only_new is None and tick and tick == resolution_of(new.model):
                 unused = 1 + max(before.last_observation, after.last_observation)
                 before.show_time(unused)
                 after.show_time(unused)
@@ -249,10 +251,9 @@ def _unmatched_runs(old: ObservedGraph, new: ObservedGraph) -> tuple[Sequence[in
     return only_old, find_unmatched_run(new, old, new_classes, old_classes)
 
 
-def _have_same_ticks(old: Request, new: Request) -> bool:
-    before = clock_of(old.model)
-    after = clock_of(new.model)
-    return before is not None and after is not None and before.resolution == after.resolution
+def resolution_of(model: Model) -> int | None:
+    clock = clock_of(model)
+    return None if clock is None else clock.resolution
 
 
 @dataclass(frozen=True)

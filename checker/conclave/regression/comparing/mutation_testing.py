@@ -37,10 +37,9 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.regression.comparing.correspondence import scheduling
-from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference
+from conclave.regression.comparing.difference import BehaviorDifference, behavior_difference, resolution_of
 from conclave.regression.comparing.mutants import Mutant
 from conclave.regression.comparing.observations import packed_states
 from conclave.regression.comparing.probabilities import has_random_choices
@@ -159,9 +158,8 @@ def _results(tasks: Sequence[Callable[[], R]], machines: RayCluster | None) -> I
 
 def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
     """Return whether the model accepts ``parameters``. It rejects faults that have no effect on it."""
-    model = find_model(name)
     try:
-        instantiate(model, parameters_from_table(model, parameters))
+        _bound(find_model(name), parameters)
     except UsageError:
         return False
     return True
@@ -180,12 +178,10 @@ def _machines(cluster: str, seconds: float | None) -> Iterator[RayCluster | None
 
 def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
-    model = find_model(configuration.model)
     config = replace(configuration, bounds=None)
-    checked = compare(config, _check(model, config, Deadline()))
-    if config.is_of_earlier_version:
-        checked = with_earlier_answers(_request(model, config), checked)
-    checked = with_excuses(checked)
+    request = _request(find_model(config.model), config)
+    result = _check(request, config)
+    checked = with_excuses(with_earlier_answers(request, compare(config, result)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         remedy = "fix this first: mutants are detected by comparing with the expected results"
@@ -193,29 +189,15 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     # Other engines, and saved runs, may go beyond the graph that fits into memory.
     is_graph_enough = config.engine == EXPLORER and not config.replay
     excused = frozenset(entry.subject for entry in checked.ledger.having(Status.EXCUSED))
-    request = _request(model, config)
-    is_settled = checked.run is not None and is_settled_by_graph(request, checked.run)
     digest = fingerprint(request) if is_graph_enough else ""
-    return Baseline(config, digest, excused=excused, is_settled_by_graph=is_settled)
+    return Baseline(config, digest, excused=excused, is_settled_by_graph=is_settled_by_graph(request, result))
 
 
 def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
     """Return the baseline of a configuration outside the suite, taking the original's results as expected."""
     model = find_model(name)
     title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
-    blank = Configuration(
-        suite=Path(name),
-        index=0,
-        model=name,
-        name=title,
-        parameters=dict(parameters),
-        expect={},
-        because={},
-        never=(),
-        large=False,
-        sizes={},
-        counterexamples={},
-    )
+    blank = Configuration(Path(name), 0, name, title, dict(parameters))
     request = _request(model, blank)
     result = run_engine(request)
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
@@ -256,8 +238,8 @@ def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_tim
 def _classify(
     mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Baseline], deadline: Deadline
 ) -> MutantResult:
-    different: list[Configuration] = []
-    noticed = False
+    different: list[tuple[Configuration, Request]] = []
+    status = MutantStatus.SURVIVED
     other_results = []
     caveats = []
     for base in baselines:
@@ -266,9 +248,9 @@ def _classify(
         if has_same_graph and base.is_settled_by_graph:
             continue
         if not has_same_graph or further_questions(request.model, request.is_bounded):
-            different.append(base.configuration)
+            different.append((base.configuration, request))
 
-        result = _check(model, base.configuration, deadline)
+        result = _check(request, base.configuration)
         deadline.check_time()
         differences = [d for d in compare(base.configuration, result).differences if d.subject not in base.excused]
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
@@ -276,21 +258,16 @@ def _classify(
             decided |= {verdict.property for verdict in result.verdicts if verdict.cause is Cause.INCONCLUSIVE}
         failure = next((d for d in differences if d.subject in decided and d.topic is not Topic.LIMITS), None)
         if failure:
-            if not base.is_new:
-                end = MutantStatus.CAUGHT
-            elif noticed:
-                end = MutantStatus.NOTICED
-            else:
-                end = MutantStatus.SURVIVED
             return MutantResult(
                 mutant,
-                status=end,
+                status=status if base.is_new else MutantStatus.CAUGHT,
                 configuration=base.configuration.name,
                 evidence=str(failure),
                 failed_property=failure.subject,
                 is_outside_suite=base.is_new,
             )
-        noticed |= bool(differences) and not base.is_new
+        if differences and not base.is_new:
+            status = MutantStatus.NOTICED
         other_results += [(base.configuration.name, str(d)) for d in differences if d.topic is not Topic.SIZE]
         if any(verdict.horizon for verdict in result.verdicts):
             caveats.append("up to the horizon")
@@ -298,16 +275,15 @@ def _classify(
             caveats.append("perhaps with other probabilities")
 
     # No property fails. What remains is whether the mutant behaves differently at all.
-    status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
-    for config in different:
-        evidence, left_out = _compare_behavior(_request(original, config, deadline), _request(model, config, deadline))
+    for config, request in different:
+        evidence, left_out = _compare_behavior(_request(original, config, deadline), request)
         deadline.check_time()
         if evidence:
             return MutantResult(mutant, status, config.name, evidence)
         caveats.append(left_out)
     if other_results:
         return MutantResult(mutant, status, *other_results[0])
-    if all(rival_timing(_bound(original, base.configuration)) for base in baselines):
+    if all(rival_timing(_bound(original, base.configuration.parameters)) for base in baselines):
         caveats.append("without competing candidates")
     return MutantResult(mutant, MutantStatus.EQUIVALENT, caveats=tuple(sorted(set(filter(None, caveats)))))
 
@@ -320,14 +296,9 @@ def _compare_behavior(original: Request, mutant: Request) -> tuple[str, str]:
         diff, left_out = further_difference(original, mutant)
     if not diff.is_none:
         return _describe(diff), left_out
-    if _resolution(original.model) != _resolution(mutant.model):  # their ticks cannot be compared
+    if resolution_of(original.model) != resolution_of(mutant.model):  # their ticks cannot be compared
         return "; ".join(map(str, changed_durations(original.model, mutant.model))), left_out
     return "", left_out
-
-
-def _resolution(model: Model) -> int | None:
-    clock = clock_of(model)
-    return None if clock is None else clock.resolution
 
 
 def _describe(diff: BehaviorDifference) -> str:
@@ -341,9 +312,8 @@ def _describe(diff: BehaviorDifference) -> str:
     return f"{side}, {when}: {witness.last}"
 
 
-def _check(model: type[Model], configuration: Configuration, deadline: Deadline) -> Run:
+def _check(request: Request, configuration: Configuration) -> Run:
     """Check a version of the model as ``conclave check`` does."""
-    request = _request(model, configuration, deadline)
     request = replace(request, properties=configuration.only)
     if configuration.engine != EXPLORER:
         request = replace(request, memory=default_memory() // usable_cores())
@@ -353,19 +323,18 @@ def _check(model: type[Model], configuration: Configuration, deadline: Deadline)
     return result
 
 
-def _bound(model: type[Model], configuration: Configuration) -> Model:
-    return instantiate(model, parameters_from_table(model, configuration.parameters))
+def _bound(model: type[Model], parameters: Mapping[str, Any]) -> Model:
+    return instantiate(model, parameters_from_table(model, parameters))
 
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
-    bound = fit_sizes(_bound(model, configuration))
-    deadline = deadline or Deadline()
+    """This takes a search, if the model has open sizes."""
     return Request(
-        bound,
+        fit_sizes(_bound(model, configuration.parameters)),
         configuration.model,
         memory=SEARCH_BYTES,
         threads=1,
-        deadline=deadline,
+        deadline=deadline or Deadline(),
         is_bounded=bool(configuration.bounded),
         tries_rivals=False,
         has_company=True,
@@ -384,7 +353,7 @@ def fingerprint(request: Request) -> str:
 
     places = exploration.native.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
-    digest.update(repr((_resolution(request.model), [*map(scheduling, request.model.rules)])).encode())
+    digest.update(repr((resolution_of(request.model), [*map(scheduling, request.model.rules)])).encode())
     for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
         digest.update(np.ascontiguousarray(part).tobytes())
     return digest.hexdigest()

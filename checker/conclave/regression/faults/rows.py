@@ -17,7 +17,7 @@ from conclave.base.numerals import plural
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.semantics.results.assumptions import timing_limits
+from conclave.semantics.results.assumptions import gained, timing_limits
 from conclave.semantics.results.election_properties import election_property_names
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.outage import Failover, Outage
@@ -54,9 +54,11 @@ def caveat_of(holding: Sequence[Verdict]) -> str:
 
 
 def _weakest(proofs: Sequence[Verdict]) -> Verdict:
-    """Return a verdict that has the limits of all these."""
+    """Return a verdict that has the limits of all these. Of two bounds on one fault, that is the lower."""
     limits = dict.fromkeys(limit for proof in proofs for limit in proof.limits if limit.kind is not LimitKind.TIMING)
-    timing = timing_limits(one for proof in proofs for one in proof.assumptions)
+    assumptions = [one for proof in proofs for one in proof.assumptions if one.condition]
+    stored = {one.stored for one in assumptions}
+    timing = timing_limits(one for one in assumptions if gained([one], stored - {one.stored}))
     weakest = max(proofs, key=lambda proof: proof.is_almost_sure)
     return replace(weakest, extent=replace(weakest.extent, limits=(*limits, *timing)))
 

@@ -7,7 +7,6 @@ A counterexample to the earlier question and a model error are never excused: if
 the recorded verdict was wrong. Nor is a proof of uniqueness without any leader, if nothing else would notice that.
 """
 
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from conclave.language.data.types import OptionalType, RecordType
@@ -32,7 +31,6 @@ class _Difference:
     entry: Entry
     configuration: Configuration
     run: Run
-    verdict: Verdict | None
 
     @property
     def expected(self) -> Outcome:
@@ -54,10 +52,10 @@ def with_excuses(checked: SuiteResult) -> SuiteResult:
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     asked_again = {answer.property for answer in checked.earlier_answers}
     others = (entry for entry in checked.ledger if entry.about not in asked_again)
-    entries = [_excused(_Difference(entry, config, result, verdicts.get(entry.about))) for entry in others]
+    entries = [_excused(_Difference(entry, config, result), verdicts.get(entry.about)) for entry in others]
     for answer in checked.earlier_answers:
         present = [entry for entry in checked.ledger if entry.about == answer.property]
-        earlier = [_excused(_Difference(e, config, result, answer)) for e in verdict_entries(config, result, answer)]
+        earlier = [_excused(_Difference(e, config, result), answer) for e in verdict_entries(config, result, answer)]
         entries += _by_earlier_answer(present, Ledger(tuple(earlier)))
     return replace(checked, ledger=Ledger(tuple(entries)))
 
@@ -71,11 +69,12 @@ def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
     return [*present, *(replace(e, actual=f"{e.actual}, as the suite's version defines it") for e in changed)]
 
 
-def _excused(difference: _Difference) -> Entry:
+def _excused(difference: _Difference, verdict: Verdict | None) -> Entry:
     if difference.entry.status is not Status.DIFFERS:
         return difference.entry
-    excuses = (explain(difference) for explain in _CORRECTIONS)
-    return _with_excuse(difference.entry, next(filter(None, excuses), None))
+    corrections = (_later_doubt, _lack_of_ballots, _liveness_at_horizon, _missed_vacuity, _false_alarm)
+    excuses = (explain(difference, verdict) for explain in corrections if verdict is not None)
+    return _with_excuse(difference.entry, next(filter(None, excuses), _other_sizes(difference)))
 
 
 def _with_excuse(entry: Entry, excuse: str | None) -> Entry:
@@ -91,10 +90,9 @@ def _other_sizes(difference: _Difference) -> str | None:
     return None
 
 
-def _false_alarm(difference: _Difference) -> str | None:
+def _false_alarm(difference: _Difference, verdict: Verdict) -> str | None:
     config = difference.configuration
-    verdict = difference.verdict
-    if verdict is None or verdict.outcome is not Outcome.HOLDS or difference.entry.topic is not Topic.OUTCOME:
+    if verdict.outcome is not Outcome.HOLDS or difference.entry.topic is not Topic.OUTCOME:
         return None
     if not config.is_of_earlier_version:
         return None
@@ -107,11 +105,10 @@ def _false_alarm(difference: _Difference) -> str | None:
     return f"an earlier version recorded a false alarm: {reason}"
 
 
-def _later_doubt(difference: _Difference) -> str | None:
+def _later_doubt(difference: _Difference, verdict: Verdict) -> str | None:
     """The answer that a later test takes back has to be the recorded one."""
     config = difference.configuration
-    verdict = difference.verdict
-    if verdict is None or verdict.outcome is not Outcome.UNKNOWN or difference.entry.topic is not Topic.OUTCOME:
+    if verdict.outcome is not Outcome.UNKNOWN or difference.entry.topic is not Topic.OUTCOME:
         return None
     if not verdict.unknown_since or not config.may_predate(verdict.unknown_since):
         return None
@@ -123,28 +120,23 @@ def _later_doubt(difference: _Difference) -> str | None:
     return f"versions before {verdict.unknown_since} did not make the test that leaves this open"
 
 
-def _lack_of_ballots(difference: _Difference) -> str | None:
+def _lack_of_ballots(difference: _Difference, verdict: Verdict) -> str | None:
     """A run beyond the horizon is no counterexample if it is stuck only because the numbers in a parameter end."""
     config = difference.configuration
-    verdict = difference.verdict
-    if verdict is None or not verdict.is_proof or not verdict.horizon or difference.expected is not Outcome.VIOLATED:
+    if not verdict.is_proof or not verdict.horizon or difference.expected is not Outcome.VIOLATED:
         return None
     if any(prop.scope is Scope.ALWAYS for prop in select_properties(difference.run.model, [verdict.property]).states):
         return None  # no invariant is violated for lack of a step
     types = (parameter.type for rule in difference.run.model.rules for parameter in rule.parameters)
-    if (
-        config.may_predate("0.9.0")
-        and not config.bounded
-        and any(isinstance(t, RecordType | OptionalType) for t in types)
-    ):
+    has_nested_numbers = any(isinstance(typ, RecordType | OptionalType) for typ in types)
+    if config.may_predate("0.9.0") and not config.bounded and has_nested_numbers:
         return "versions before 0.9.0 raised a false alarm if the numbers in a rule's parameter end at the horizon"
     return None
 
 
-def _missed_vacuity(difference: _Difference) -> str | None:
+def _missed_vacuity(difference: _Difference, verdict: Verdict) -> str | None:
     config = difference.configuration
-    verdict = difference.verdict
-    if verdict is None or not verdict.vacuous or difference.entry.topic is not Topic.VACUITY:
+    if not verdict.vacuous or difference.entry.topic is not Topic.VACUITY:
         return None
     if verdict.property == "uniqueness" and not _may_have_had_no_leader(difference):
         return None
@@ -160,11 +152,10 @@ def _may_have_had_no_leader(difference: _Difference) -> bool:
     return bool(difference.configuration.sizes) or "termination" in difference.configuration.properties
 
 
-def _liveness_at_horizon(difference: _Difference) -> str | None:
+def _liveness_at_horizon(difference: _Difference, verdict: Verdict) -> str | None:
     """Only for a verdict that was no proof, so no guarantee is lost."""
     config = difference.configuration
-    verdict = difference.verdict
-    if verdict is None or verdict.property not in [prop.name for prop in temporal_properties(difference.run.model)]:
+    if verdict.property not in [prop.name for prop in temporal_properties(difference.run.model)]:
         return None
     if difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY) or verdict.vacuous:
         return None
@@ -177,13 +168,3 @@ def _liveness_at_horizon(difference: _Difference) -> str | None:
     if config.may_predate("0.9.0") and difference.expected is Outcome.UNKNOWN and config.sizes:
         return "version 0.9.0 decides more temporal properties whose runs get to the horizon"
     return None
-
-
-_CORRECTIONS: tuple[Callable[[_Difference], str | None], ...] = (
-    _later_doubt,
-    _lack_of_ballots,
-    _liveness_at_horizon,
-    _missed_vacuity,
-    _other_sizes,
-    _false_alarm,
-)

@@ -29,26 +29,22 @@ def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, ra
     ranges = {}
     for assignment in assignments:
         name, _, text = assignment.partition("=")
-        parameter = model.declared_parameters.get(name)
-        if ".." not in text or parameter is None or type(parameter.default) is bool:
+        default = getattr(model.declared_parameters.get(name), "default", None)
+        if ".." not in text or not isinstance(default, int) or type(default) is bool:  # a word may contain dots
             continue
-        if not isinstance(parameter.default, int):  # a word may contain dots
-            continue
-
         match = _RANGE.fullmatch(text)
         if match is None or int(match[3] or 1) == 0:
             raise UsageError(f"{assignment} is no range: write {name}=2..5, or with a step, {name}=100..400:50")
         first = int(match[1])
         last = int(match[2])
         if first > last:
-            raise UsageError(f"{assignment} is reversed: write {name}={last}..{first}")
+            raise UsageError(f"{assignment} is reversed: write {name}={last}..{first}{text[match.end(2) :]}")
         ranges[name] = range(first, last + 1, int(match[3] or 1))
 
     count = prod(map(len, ranges.values()))
     if count > MAX_CELLS:
-        raise UsageError(
-            f"the ranges have {count} cells, and at most {MAX_CELLS} are checked: add a step, as in 100..400:50"
-        )
+        problem = f"the ranges have {count} cells, and at most {MAX_CELLS} are checked"
+        raise UsageError(f"{problem}: add a step, as in 100..400:50")
     return ranges
 
 
@@ -123,7 +119,7 @@ class Grid:
         for index, cell in enumerate(self.cells.values()):
             values = parse_parameters(model, cell.assignments)
             parameters = {name: declared[name].show(declared[name].accept(value)) for name, value in values.items()}
-            yield Configuration(Path("ranges"), index, self.model, cell.label, parameters, {}, {}, (), False, {}, {})
+            yield Configuration(Path("ranges"), index, self.model, cell.label, parameters)
 
     @property
     def columns(self) -> list[str]:

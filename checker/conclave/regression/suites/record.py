@@ -291,7 +291,7 @@ def _changes(checked: SuiteResult) -> Iterator[_Change]:
 
 def recorded_values(result: Run) -> dict[KeyPath, Any]:
     """Return what recording writes into a new configuration, by key path."""
-    empty = Configuration(Path(), 0, result.name, "", {}, {}, {}, (), large=False, sizes={}, counterexamples={})
+    empty = Configuration(Path(), 0, result.name, "", {})
     return _entries(_with_results(empty, result))
 
 

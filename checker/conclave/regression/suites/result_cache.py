@@ -148,7 +148,8 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
         assert cached.run is not None
         # Which earlier questions are asked depends on the expectations, and recording asks none.
         answers = cached.earlier_answers if cached.configuration == configuration else ()
-        if not answers and earlier_questions(compare(configuration, cached.run, options.properties)):
+        may_lack_answers = configuration.is_of_earlier_version and not answers
+        if may_lack_answers and earlier_questions(compare(configuration, cached.run, options.properties)):
             return None
         checked = judge(configuration, cached.run, options, answers)
     except (ConclaveError, ReplayError):  # an invalid expectation or a stale run: the real check decides

@@ -85,12 +85,12 @@ class Configuration:
     model: str
     name: str
     parameters: dict[str, Any]
-    expect: dict[str, Outcome]
-    because: dict[str, str]
-    never: tuple[str, ...]
-    large: bool
-    sizes: dict[str, int]
-    counterexamples: dict[str, int]
+    expect: dict[str, Outcome] = field(default_factory=dict)
+    because: dict[str, str] = field(default_factory=dict)
+    never: tuple[str, ...] = ()
+    large: bool = False
+    sizes: dict[str, int] = field(default_factory=dict)
+    counterexamples: dict[str, int] = field(default_factory=dict)
     vacuous: tuple[str, ...] = ()
     bounds: dict[str, list[int | str]] | None = None
     """Recorded minimum and maximum of each cost, or None if costs are not counted."""

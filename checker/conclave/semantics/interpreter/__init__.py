@@ -4,7 +4,7 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
 
 * What a step means: ``timed_steps.py`` adds the timing of timeouts, ``horizon.py`` the states in which a bound cuts
   off a step, and ``instrumented.py`` rewrites functions where the language differs from plain Python.
-  ``partial_sends.py`` lets a crash cut a step short.
+  ``clocked_steps.py`` adds durations, and ``partial_sends.py`` lets a crash cut a step short.
 * Searches without the compiler: ``pruning_interpreter.py`` skips steps that are known to be disabled, from what
   ``language/data/read_tracking.py`` and ``marks.py`` record. ``swarm.py`` and ``random_states.py`` make random runs.
 * Rules, actors or programs: ``subject.py`` defines ``Facet``, through which callers ask for what differs between

@@ -15,10 +15,10 @@ from conclave.systems.programs.world import Machines, World
 def describe_network(config: ProgramConfig) -> Iterator[str]:
     values = config.values
     has_tcp = CONNECTS in config.world.features
-    if config.n > 1 and (
-        config.world.has_one_machine or PLACED in config.world.features or _has_common_address(config)
-    ):
-        yield departures.ONE_MACHINE if config.world.has_one_machine else departures.SEVERAL_MACHINES
+    if config.n > 1 and config.world.has_one_machine:
+        yield departures.ONE_MACHINE
+    elif config.n > 1 and (PLACED in config.world.features or _has_common_address(config)):
+        yield departures.SEVERAL_MACHINES
     if config.size > 1 and not config.setting("late_starts"):
         parties = ", parties first" if any(cls is not SharedDirectory for cls in config.classes[config.n :]) else ""
         yield departures.FIRST_TICK.format(order=parties)

@@ -54,9 +54,8 @@ class ProgramWalk(ActorWalk):
         for link in self._broken:
             self._links.pop(link, None)
 
-        running = [
-            one.me for one in self._states[: self._config.n] if one.is_running and one.machine.exit_status is None
-        ]
+        nodes = self._states[: self._config.n]
+        running = [one.me for one in nodes if one.is_running and one.machine.exit_status is None]
         if running and self._try_fault("sigterms"):
             me = self._random.choice(running)
             return me, ActorEvent(EventKind.MESSAGE, self._behavior.no_message, me)

@@ -66,7 +66,6 @@ class SmallInstances:
         return verdict is not None and verdict.outcome is Outcome.HOLDS
 
     def _search(self, n: int, names: Sequence[str]) -> list[Verdict]:
-
         model = self._request.model
         known = self._verdicts[n]
         if new := [name for name in names if name not in known]:
@@ -116,7 +115,6 @@ def search_instance(request: Request, small: Model, names: Sequence[str], looks_
 
 def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, int]:
     """Map each property that a small instance violates to the smallest such number of nodes."""
-
     smallest: dict[str, int] = {}
     for n in sizes:
         try:

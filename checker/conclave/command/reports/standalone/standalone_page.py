@@ -26,9 +26,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.election_properties import unclaimed_properties
-from conclave.semantics.results.model_properties import (
-    state_properties,
-)
+from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
 

@@ -170,9 +170,8 @@ class Ports:
         if is_contested(machine, protocol, port):
             if self.sockets_at(protocol, host, port):
                 return [machine.process.me]
-            return [peer for peer in (*named, *anywhere) if peer != machine.process.me and is_held_by(machine, peer)][
-                :1
-            ]
+            peers = (peer for peer in (*named, *anywhere) if peer != machine.process.me)
+            return [peer for peer in peers if is_held_by(machine, peer)][:1]
 
         owners = list(dict.fromkeys(named or anywhere))
         if len(owners) > 1 and not named and (node := node_named(machine, host)) is not None:
