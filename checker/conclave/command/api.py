@@ -278,6 +278,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
 
 
 @API_LOCK.synchronized
+@_leaving_no_work
 def conformance(
     model: type[Model | Actor] | Model | str | PathLike[str],
     system: Callable[..., Any],
