@@ -73,12 +73,16 @@ def _is_users(namespace: ModuleType | type) -> bool:
 
 def names_in_user_code(cls: type) -> set[str]:
     """Return the names in the user's methods of a model and in their helpers, but not in inherited methods."""
+    return {name for function in user_functions(cls) for name in names_in(function.__code__)}
+
+
+def user_functions(cls: type) -> list[FunctionType]:
     members = (_unwrapped(member) for base in filter(_is_users, cls.__mro__) for member in own_members(base).values())
     functions = [member for member in members if isinstance(member, FunctionType)]
     for function in functions:  # the list grows during the loop
         helpers = (helper for helper in _helpers_of(function) if not str(helper.__module__).startswith("conclave."))
         functions += [helper for helper in helpers if helper not in functions]
-    return {name for function in functions for name in names_in(function.__code__)}
+    return functions
 
 
 def is_mentioned(cls: type, name: str) -> bool:

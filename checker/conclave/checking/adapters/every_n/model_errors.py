@@ -4,12 +4,13 @@ import dis
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from inspect import iscode
 
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError, FailedComputation
 from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NODES, MAX_STATES
 from conclave.checking.run_engine import dispatch
-from conclave.language.classes.bytecode import functions_of, is_user_class
+from conclave.language.classes.referenced_names import user_functions
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -33,7 +34,7 @@ def find_model_error(request: Request) -> Verdict | None:
 
 
 def find_failed_assertion(request: Request) -> Verdict | None:
-    if not _has_assertions(request.model):
+    if not _raising_lines(request.model):
         return None
     return next((error for _, error in _errors(request) if _is_failed_computation(error)), None)
 
@@ -42,7 +43,7 @@ def _errors(request: Request) -> Iterator[tuple[int, Verdict]]:
     remaining = request.deadline.remaining
     deadline = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
     search = Request(request.model, request.name, [NO_MODEL_ERROR.name], request.memory, deadline, threads=1)
-    has_assertions = _has_assertions(request.model)
+    has_assertions = bool(_raising_lines(request.model))
 
     searched = 0
     for n in ALL_SIZES if has_assertions else ALL_SIZES[1:]:
@@ -69,9 +70,16 @@ def _ask(request: Request, n: int, engine: str) -> Verdict | None:
 
 
 def _is_failed_computation(error: Verdict) -> bool:
-    return error.trace is not None and isinstance(error.trace.fault, FailedComputation)
+    if error.trace is None or (fault := error.trace.fault) is None:
+        return False
+    line = fault.position and (fault.position.file, fault.position.line)
+    return isinstance(fault, FailedComputation) or line in _raising_lines(error.trace.model)
 
 
-def _has_assertions(model: Model) -> bool:
-    functions = functions_of([cls for cls in type(model).__mro__[:-1] if is_user_class(cls)])
-    return any(op.opname == "RAISE_VARARGS" for function in functions for op in dis.get_instructions(function))
+def _raising_lines(model: Model) -> set[tuple[str, int | None]]:
+    """Return the file and the line of each ``assert`` and ``raise`` that the user's methods may get to."""
+    codes = [function.__code__ for function in user_functions(type(model))]
+    for code in codes:  # the list grows by the inner functions
+        codes += filter(iscode, code.co_consts)
+    raises = ((code, op) for code in codes for op in dis.get_instructions(code) if op.opname == "RAISE_VARARGS")
+    return {(code.co_filename, op.positions.lineno) for code, op in raises if op.positions}
