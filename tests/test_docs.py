@@ -180,7 +180,8 @@ class Reader:
 
 
 def _compact(text: str) -> str:
-    """Text without what nobody sees: empty lines, and blanks at the ends of lines."""
+    """Text without what nobody sees: empty lines, and blanks at the ends of lines. All checks take equally long."""
+    text = re.sub(r"\d+\.\d s\)", "some s)", text)
     return "".join(f"{line.rstrip()}\n" for line in text.splitlines() if line.strip())
 
 

@@ -25,10 +25,10 @@ def conclave(*words: str, **options: object) -> subprocess.Popen[str]:
 
 
 def test_run_prints_verdicts_and_statistics(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["run", "chang-roberts", "n=4"]) == 0
+    assert main(["run", "chang-roberts", "n=4", "--verbose"]) == 0
     out = capsys.readouterr().out
     assert "✓ uniqueness" in out
-    assert "1 892 states" in out and "4 912 transitions, depth 10, 24 terminal states" in out
+    assert "1 892 states" in out and "4 912 transitions, depth 10, 24 terminal;" in out
 
 
 def test_run_as_json(capsys: pytest.CaptureFixture[str]) -> None:

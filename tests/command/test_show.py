@@ -52,7 +52,8 @@ def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.
     assert "★ no_answer" in out
     assert "5 more violations: add --all to see them" in out
     assert len(out.splitlines()) < 40
-    assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("22 362 states, exhaustive")
+    assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("covered  all interleavings")
+    assert "(22 362 states" in out
 
 
 def test_everything_has_all_of_them_step_by_step(bully: Run, capsys: pytest.CaptureFixture[str]) -> None:
@@ -80,7 +81,8 @@ def test_verdicts_stay_in_sight_on_a_terminal(
     monkeypatch.setattr("conclave.command.show.fits_terminal", lambda text: False)
     show_run(bully)
     out = capsys.readouterr().out
-    assert out.index("Why: ") < out.index("✗ uniqueness") < out.index("5 more violations")
+    assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("5 more violations")
+    assert out.endswith("\n✗ uniqueness, validity, agreement, no stuck state, recovery, no dead end  ✓ 3 checks\n")
 
 
 def test_a_property_of_the_model_itself_is_shown_with_its_variables(capsys: pytest.CaptureFixture[str]) -> None:

@@ -12,12 +12,16 @@ from conclave.command.main import main
 @pytest.mark.parametrize(
     ("command", "shown", "kept"),
     [
-        ("run bully n=2", "not checked: no dead leader", "not checked ("),
+        ("run bully n=2 --verbose", "not checked: no dead leader", "not checked ("),
         ("run chang-roberts n=2", "to prove it for every n:", "this can be asked for every n:"),
         ("run bully n=2 --engine induction --property uniqueness", "inductive invariant: the", "every step keeps"),
         ("run bully n=2 --engine bdd --property uniqueness", "confirmed by Z3", "uniqueness: by decision diagrams"),
         ("run randomized n=2 --property validity", "never rules out a leader", "(see is_rightful)"),
-        ("run paxos n=2 --property uniqueness", "note: not claimed by the model: uniqueness", '"not_claimed": ["uniq'),
+        (
+            "run paxos n=2 --property uniqueness",
+            "  not claimed by the model: uniqueness",
+            '"not_claimed": ["uniq',
+        ),
     ],
 )
 def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixture[str]) -> None:
@@ -29,7 +33,7 @@ def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixt
 
 
 def test_the_scope_is_that_of_the_figures_below_it(capsys: pytest.CaptureFixture[str]) -> None:
-    main(["run", "franklin", "n=3", "--engine", "por"])
+    main(["run", "franklin", "n=3", "--engine", "por", "--verbose"])
     text = capsys.readouterr().out
     assert "no model error: by a search without the reduction" in text and "counting stored states" in text
 

@@ -42,6 +42,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels, progress_display
     from conclave.command.show import show_run
     from conclave.command.show_chances import show_chances
+    from conclave.command.show_scope import join_lines, scope_text
+    from conclave.command.terminal import labeled
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -78,13 +80,10 @@ def run(args: argparse.Namespace) -> int:
     else:
         print(f"{result.title}\n")
         show_chances(result.chances)
-        print(f"\n{result.verdicts[0].scope}; {deadline.elapsed:.2f} s")
-        for assumption in result.assumptions:
-            print(f"assumed: {assumption}")
-        for note in notes_on_first_budget(result):
-            print(f"note: {note}")
+        notes = list(notes_on_first_budget(result))
         if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):
-            print("note: the model does not claim agreement; --until elected asks only for a live leader")
+            notes.append("the model does not claim agreement; --until elected asks only for a live leader")
+        print("\n" + join_lines([scope_text(result), labeled("note", *notes)]))
     announce_report(args)
 
     if result.chances is not None and result.chances.is_certain:

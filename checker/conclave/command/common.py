@@ -40,8 +40,8 @@ def add_cluster(command: ArgumentParser) -> None:
     )
 
 
-def add_verbose(command: argparse.ArgumentParser) -> None:
-    command.add_argument("--verbose", action="store_true", help="print what runs when, on standard error")
+def add_verbose(command: ArgumentParser, effect: str = "print what runs when, on standard error") -> None:
+    command.add_argument("--verbose", action="store_true", help=effect)
 
 
 @contextmanager

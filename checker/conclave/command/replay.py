@@ -30,7 +30,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.saved.saved_run import read_saved_run
     from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.command.as_json import verdict_as_dict
-    from conclave.command.show import mark, violations_text
+    from conclave.command.show import violations_text
+    from conclave.command.show_verdicts import mark
     from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
     from conclave.semantics.results.verdict import Outcome, Run
 

@@ -24,6 +24,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.since_last import PreviousCheck, summarize
+from conclave.command.terminal import labeled
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -69,7 +70,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--plan", action="store_true", help="list the searches of the check, with states and times")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
-        "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"
+        "--all", action="store_true", help="print all counterexamples, step by step, and all verdicts and statistics"
     )
     command.add_argument(
         "--diagram",
@@ -81,7 +82,7 @@ def add_to(commands: Subcommands) -> None:
         "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
     )
     command.add_argument("--save", metavar="FILE.json", help="save the first counterexample, for conclave replay")
-    add_verbose(command)
+    add_verbose(command, "print all verdicts, sizes and statistics, and on standard error what runs when")
     add_watch(command)
     add_outputs(command, "of_run")
     command.set_defaults(action=run)
@@ -288,7 +289,7 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
     else:
         from conclave.command.show import show_run
 
-        show_run(result, args.all, args.diagram, printed)
+        show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
         if result.holds and args.engine != EVERY_N:
             _suggest_faults(args, result)
 
@@ -300,4 +301,4 @@ def _suggest_faults(args: argparse.Namespace, result: Run) -> None:
     if has_no_fault(result.model):
         selection = [word for name in args.property for word in ("--property", name)]
         command = shlex.join(["conclave", "faults", args.model, *args.parameters, *selection])
-        print(f"no fault was tried; to try one of each: {command}")
+        print(labeled("next", f"no fault was tried; to try one of each: {command}"))

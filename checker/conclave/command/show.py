@@ -1,49 +1,60 @@
-"""Formats a result for the terminal: the verdicts and the first counterexample, or all details.
+"""Prints a result in the terminal: the verdicts, one counterexample, and what the verdicts cover.
 
-``show_run`` joins four parts: the title, a line for each verdict, the traces, and a footer with the scope and the
-notes. Nothing is said twice: a reason that several verdicts share, or a run that refutes several properties, appears
-once. ``_format_trace`` chooses how a trace is shown: programs get a timeline, a property that explains its violation in
-words gets a sequence diagram, and the others a list of steps with their values. ``reports/`` draws all three.
+``show_run`` takes the first part from ``show_verdicts.py``, and the last from ``show_scope.py``. ``counterexamples``
+chooses the run between them, and ``_format_trace`` its form: a timeline, a sequence diagram, or a list of steps with
+their values. ``reports/`` draws all three. Nothing is said twice: a run that refutes several properties appears once.
 """
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.numerals import format_count, plural
-from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
-from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
+from conclave.command.show_scope import join_lines, notes_text, scope_text
+from conclave.command.show_verdicts import summary_line, verdicts_text
+from conclave.command.terminal import colorize, fits_terminal, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
-from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.results.election_properties import unclaimed_among
-from conclave.semantics.results.engine_names import EVERY_N
-from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.election_properties import MAIN_PROPERTIES, election_property_names
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.verdict import Cost, Outcome, Run, Statistics, Verdict
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.trace_text import format_length, printable
+from conclave.semantics.traces.trace_text import printable
 
 if TYPE_CHECKING:
     from conclave.semantics.traces.timeline import Timeline
 
 PARAGRAPH = "\n\n"
 
+_MAX_LISTED_LINES = 40
+"""A longer list of steps gives way to the diagram."""
+
 _MIN_SECONDS_FOR_SPEED = 0.05
 """The speed of a shorter search is not shown."""
 
 
-def show_run(result: Run, everything: bool = False, diagram: bool = False, printed: Collection[str] = ()) -> None:
-    """Print a result. If it is taller than the terminal, the verdicts come last so that they stay visible.
+def show_run(
+    result: Run,
+    everything: bool = False,
+    diagram: bool = False,
+    printed: Collection[str] = (),
+    asked: Collection[str] = (),
+    verbose: bool = False,
+) -> None:
+    """Print a result. If it is taller than the terminal, a last line repeats the outcomes.
 
-    everything: print all counterexamples and statistics.
+    everything: print all counterexamples with all steps, and all that ``verbose`` prints.
     diagram: draw a sequence diagram even if the steps are listed.
     printed: the properties whose counterexamples were already printed during the search.
+    asked: the properties that the user has named.
+    verbose: print all verdicts, sizes and statistics.
     """
+    verbose = verbose or everything
     violated, shown = counterexamples(result, everything, printed)
     witnesses = [verdict for verdict in result.verdicts if verdict.has_witness]
     if everything:
@@ -53,23 +64,24 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
     else:
         reached = witnesses[:1]
 
-    verdicts = verdicts_text(result)
-    traces = violations_text([*shown, *reached], everything, diagram)
-    traces = PARAGRAPH.join(filter(None, [traces, *map(_failed_proof_text, result.verdicts)]))
-    if everything:
-        traces = PARAGRAPH.join(filter(None, [traces, _outage_text(result, diagram)]))
-    traces = PARAGRAPH.join(filter(None, [traces, _failover_text(result, everything)]))
-    footer = [_hidden_traces_hint(violated, shown)]
+    hints = [_hidden_traces_hint(violated, shown)]
     if witnesses != reached:
-        footer.append("add --all to see the run to each state that is reached\n")
-    footer.append(_search_summary(result, everything))
-    footer += [wrap_text(note, "note: ") for note in _notes(result)]
-    footer_text = "\n".join(filter(None, footer))
-
-    parts = [result.title, verdicts, traces, footer_text]
-    if not fits_terminal(PARAGRAPH.join(parts)):
-        parts = [result.title, traces, verdicts, footer_text]
-    print(PARAGRAPH.join(filter(None, parts)))
+        hints.append("add --all to see the run to each state that is reached")
+    # The reason for an unknown stands with the verdicts.
+    drawn = [replace(verdict, reason="") if verdict.outcome is Outcome.UNKNOWN else verdict for verdict in shown]
+    parts = [
+        result.title,
+        verdicts_text(result, asked, verbose),
+        violations_text([*drawn, *reached], everything, diagram),
+        *map(_failed_proof_text, result.verdicts),
+        _outage_text(result, diagram) if everything else "",
+        _failover_text(result, everything),
+        join_lines(hints),
+        join_lines([scope_text(result, verbose), notes_text(result, verbose)]),
+        _statistics_text(result) if verbose else "",
+    ]
+    text = PARAGRAPH.join(filter(None, parts))
+    print(text)
 
     if result.costs:
         _show_costs(result.costs)
@@ -78,6 +90,9 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
         print()
         show_chances(result.chances)
+    if not fits_terminal(text):
+        print(f"\n{summary_line(result)}")
+    sys.stdout.flush()
 
 
 def _failed_proof_text(verdict: Verdict) -> str:
@@ -86,7 +101,7 @@ def _failed_proof_text(verdict: Verdict) -> str:
     from conclave.command.reports.failed_proof import failed_proof_text
 
     heading = colorize(f"{verdict.property}: no proof found", verdict.outcome)
-    return f"{heading}\n{failed_proof_text(verdict.failed_proof, terminal_width() or 120)}"
+    return f"{heading}\n{failed_proof_text(verdict.failed_proof, terminal_width())}"
 
 
 def _outage_text(result: Run, diagram: bool) -> str:
@@ -116,28 +131,14 @@ def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -
     # Unknown verdicts are sorted last. Their traces are not violations.
     noun = "run" if violated[-1].outcome is Outcome.UNKNOWN else "violation"
     pronoun = "it" if hidden == 1 else "them"
-    return f"{plural(hidden, f'more {noun}')}: add --all to see {pronoun}\n"
-
-
-def _notes(result: Run) -> list[str]:
-    """Return the notes to print, without one that repeats the scope."""
-    scope = result.verdicts[0].scope if result.verdicts else ""
-    names = [verdict.property for verdict in result.verdicts]
-    repeated = {
-        f"{', '.join(names)}: {detail}" for v in result.verdicts for detail in v.extent.details if detail in scope
-    }
-    notes = [reworded(note) for note in result.remarks if note not in repeated]
-    if unclaimed := unclaimed_among(type(result.model), names):
-        notes.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
-    return notes
+    return f"{plural(hidden, f'more {noun}')}: add --all to see {pronoun}"
 
 
 def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> tuple[list[Verdict], list[Verdict]]:
     """Return the verdicts whose counterexample has not been printed yet, and the subset to print now."""
     unprinted = [verdict for verdict in result.verdicts if verdict.property not in printed]
     violated = [verdict for verdict in unprinted if verdict.trace is not None and not verdict.has_witness]
-    # Violations come first, then model errors, then unknown verdicts.
-    violated.sort(key=lambda verdict: (verdict.outcome is Outcome.UNKNOWN, verdict.outcome is Outcome.MODEL_ERROR))
+    violated.sort(key=_explanatory_order)
 
     if everything:
         return violated, violated
@@ -146,45 +147,23 @@ def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> 
     return violated, violated[:1]
 
 
-def verdicts_text(result: Run) -> str:
-    """Format one line per verdict. Warnings, and reasons shared by several verdicts, appear once."""
-    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
-    unknown: dict[str, list[str]] = {}
-    for verdict in result.verdicts:
-        if verdict.outcome is Outcome.UNKNOWN:
-            unknown.setdefault(verdict.reason, []).append(verdict.property)
-    shared = {reason: names for reason, names in unknown.items() if len(names) > 1}
+def _explanatory_order(verdict: Verdict) -> tuple[int, ...]:
+    """Put the violation first that explains the others. Model errors follow the violations, and unknowns come last.
 
-    # That the model is empty comes first, since it makes the verdicts meaningless.
-    lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
-    for verdict in result.verdicts:
-        if verdict.reason in shared:
-            status = colorize("unknown", Outcome.UNKNOWN)
-        else:
-            status = _status_text(verdict, result.verdicts[0])
-        if verdict.failover is not None and verdict.is_proof:
-            status += f"; longest time without a leader: {verdict.failover}"
-        if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
-            status = status.replace(" (see is_rightful)", "")
-        lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
-    for name in result.unchecked:
-        status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
-        lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
-    lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
-
-    for reason, names in shared.items():
-        subjects = f" ({', '.join(names)})" if len(shared) > 1 else ""
-        lines.append(wrap_text(reason, f"\nunknown{subjects}: "))
-    return "\n".join(lines)
-
-
-def warning_text(warning: ModelWarning, indent: int = 2) -> str:
-    place = f"{warning.position}: " if warning.position else ""
-    start = f"{' ' * indent}{colorize('warning', Outcome.UNKNOWN)}: "
-    lines = [wrap_text(printable(place + warning.problem), start, indent + 4)]
-    if warning.remedy:
-        lines.append(wrap_text(printable(warning.remedy), " " * (indent + 4), indent + 4))
-    return "\n".join(lines)
+    A broken invariant explains what goes wrong later. Of the failures to make progress, a run that ends violates
+    agreement, recovery and "no dead end" alike, whereas a loop need not. Shrinking may turn one into the other, so the
+    one that has been explained stays first.
+    """
+    trace = verdict.trace
+    assert trace is not None
+    outcome = (Outcome.VIOLATED, Outcome.MODEL_ERROR, Outcome.UNKNOWN).index(verdict.outcome)
+    is_standard = verdict.property in election_property_names(type(trace.model))
+    is_minor = is_standard and verdict.property not in MAIN_PROPERTIES
+    is_about_progress = is_standard and verdict.property not in ("uniqueness", "validity")
+    if trace.loop_start is None and not is_about_progress:
+        return outcome, 0, is_minor
+    goes_on = verdict.property == "no dead end" or trace.loop_start not in (None, len(trace))
+    return outcome, 1, not verdict.why, goes_on, is_minor
 
 
 def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagram: bool = False) -> str:
@@ -218,7 +197,7 @@ def _heading(verdict: Verdict, everything: bool) -> str:
         lines.append(wrap_text(verdict.reason, "  "))
     lines += _false_part_lines(verdict, everything)
     if verdict.why:
-        lines.append(wrap_text(verdict.why, "  Why: ", piped_width=120))
+        lines.append(wrap_text(verdict.why, "  Why: "))
     return "\n".join(lines)
 
 
@@ -237,37 +216,34 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
     if timeline := Narrator.of(trace.model).timeline(trace, everything):
         return _format_timeline(timeline, everything, diagram)
 
+    from conclave.command.reports.flow import message_flow
+    from conclave.command.reports.folding import routine_steps
+    from conclave.command.reports.sequence.text import diagram_text
+    from conclave.command.reports.text import trace_text
+
+    flow = message_flow(trace)
+    folded = frozenset[int]() if everything or trace.choice.shown else routine_steps(flow)
     has_text = _explains_itself(verdict.property, trace.model)
-    views = []
-    folded = frozenset[int]()
-    holds_objects = Traits.of(trace.model).holds_objects
-    if holds_objects and not everything and not trace.choice.shown:
-        from conclave.command.reports.flow import message_flow, routine_steps
 
-        folded = routine_steps(message_flow(trace))
+    # Only the list shows variables, and what a failing step has raised.
+    needs_list = everything or trace.choice or trace.fault is not None
+    listed = trace_text(trace, terminal_width(), folded) if needs_list or not has_text else ""
+    if not needs_list and flow.arrows and listed.count("\n") >= _MAX_LISTED_LINES:
+        listed = ""
 
-    if everything or not has_text or holds_objects or trace.choice:  # only the list shows variables
-        from conclave.command.reports.text import trace_text
-
-        views.append(trace_text(trace, terminal_width(), folded))
-
-    if has_text or diagram or everything or folded:
-        from conclave.command.reports.sequence.text import diagram_text
-
-        if views:  # the list has the remark already
-            trace = replace(trace, remark="")
-        views.append(diagram_text(trace, terminal_width() or 100, folded))
-
+    views = [listed]
+    if has_text or diagram or everything or not listed:
+        views.append(diagram_text(replace(trace, remark="") if listed else trace, terminal_width(), folded))
     if folded:
         views.append(f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step")
-    return PARAGRAPH.join(views)
+    return PARAGRAPH.join(filter(None, views))
 
 
 def _format_timeline(timeline: Timeline, everything: bool, diagram: bool) -> str:
     from conclave.command.reports.timeline.diagram import timeline_diagram
     from conclave.command.reports.timeline.text import timeline_text
 
-    width = terminal_width() or 120
+    width = terminal_width()
     views = [timeline_text(timeline, width, has_steps=everything)]
     if diagram:
         views.append(timeline_diagram(timeline, width))
@@ -283,41 +259,18 @@ def _explains_itself(name: str, model: Model) -> bool:
     )
 
 
-def mark(outcome: Outcome) -> str:
-    return colorize(outcome.sign, outcome)
-
-
-def _scope_lines(result: Run) -> list[str]:
-    """Return a line for each scope. Verdicts of different engines differ in it, and then each names its properties."""
-    unrefuted = [verdict for verdict in result.verdicts if verdict.trace is None]  # a trace needs no scope
-    names: dict[str, list[str]] = {}
-    for verdict in unrefuted or result.verdicts[:1]:
-        names.setdefault(verdict.scope, []).append(verdict.property)
-
-    if len(names) == 1:
-        return [wrap_text(scope) for scope in names]
-    return [wrap_text(f"{', '.join(properties)}: {scope}") for scope, properties in names.items()]
-
-
-def _search_summary(result: Run, everything: bool) -> str:
+def _statistics_text(result: Run) -> str:
     stats = result.figures
-    lines = _scope_lines(result)
-
-    starts = ""
-    if stats is not None and stats.initial > 1:
-        starts = f"{plural(stats.initial, 'initial state')}, "
+    if stats is None:
+        return ""
+    text = format_statistics(stats)
+    if stats.initial > 1:
+        text = f"{plural(stats.initial, 'initial state')}, {text}"
     if has_unstated_budget(result.model):  # the verdicts may be those of larger searches
-        starts = f"with 1 early timeout: {starts}"
-
-    if stats is not None and everything:
-        lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
-    elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
-        lines.append(f"{stats.total:.1f} s")  # the scope is that of a proof, not of the explorer that it stopped
-    elif stats is not None:
-        transitions = plural(stats.transitions, "transition")
-        ends = plural(stats.terminal, "terminal state")
-        lines.append(f"{starts}{transitions}, depth {stats.depth}, {ends}, {stats.total:.1f} s")
-    return "\n".join(lines)
+        text = f"with 1 early timeout: {text}"
+    if cut := max((verdict.extent.states_at_horizon or 0 for verdict in result.verdicts), default=0):
+        text += f"; the horizon is reached in {plural(cut, 'state')}"
+    return join_lines([wrap_text(text), _rule_table(result)])
 
 
 def format_statistics(stats: Statistics) -> str:
@@ -334,45 +287,6 @@ def format_statistics(stats: Statistics) -> str:
         f"{plural(stats.transitions, 'transition')}, depth {stats.depth}, {format_count(stats.terminal)} terminal; "
         f"{stats.total:.2f} s in all, search {stats.seconds:.2f} s{speed}, {max(stats.memory >> 20, 1)} MB"
     )
-
-
-def _status_text(verdict: Verdict, first: Verdict) -> str:
-    """Describe a verdict. The scope of ``first`` is printed below, so its restrictions need no repeating."""
-    text = colorize(verdict.outcome.value, verdict.outcome)
-    if verdict.engine == EVERY_N and verdict.trace is not None:
-        text += f" for n={verdict.trace.model.parameters['n']}"
-
-    if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None and not len(verdict.trace):
-        text += _empty_trace_text(verdict)
-    elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
-        text += f" in {format_length(verdict.trace)}"
-    elif verdict.has_witness and verdict.trace is not None:
-        where = format_length(verdict.trace) if len(verdict.trace) else "an initial state"
-        text += f": reached in {where}"
-    elif verdict.limit_qualifier and (verdict.limits != first.limits or _is_always_qualified(verdict)):
-        text += verdict.limit_qualifier
-    elif verdict.reason:
-        text += f": {reworded(verdict.reason)}"
-
-    if verdict.vacuous:
-        text += f", but vacuously: {verdict.vacuous}"
-    return text
-
-
-def _is_always_qualified(verdict: Verdict) -> bool:
-    return bool(verdict.horizon) or verdict.is_almost_sure or _is_timed(verdict)
-
-
-def _is_timed(verdict: Verdict) -> bool:
-    return any(limit.kind is LimitKind.TIMING for limit in verdict.limits)
-
-
-def _empty_trace_text(verdict: Verdict) -> str:
-    """Describe a violation with an empty trace: a bad initial state, or a goal that is unreachable from it."""
-    assert verdict.trace is not None
-    if any(prop.name == verdict.property for prop in state_properties(verdict.trace.model)):
-        return " in an initial state"
-    return f": {verdict.reason[:1].lower()}{verdict.reason[1:].partition(': ')[0].removesuffix('.')}"
 
 
 def _rule_table(result: Run) -> str:

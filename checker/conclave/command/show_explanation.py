@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.command.show import mark
+from conclave.command.show_verdicts import mark
 from conclave.command.terminal import terminal_width, wrap_text
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -93,7 +93,7 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         from conclave.command.reports.sequence.text import diagram_text
 
         names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
-        print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
+        print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width())}")
 
 
 def _show_verdict(report: Explanation, verdict: Verdict) -> None:

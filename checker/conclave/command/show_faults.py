@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.command.progress import StatusLine
-from conclave.command.show import mark, warning_text
-from conclave.command.terminal import colorize, reworded, terminal_width, wrap_text
+from conclave.command.show_scope import join_lines, named_lines, phrases_by_subject
+from conclave.command.show_verdicts import mark, warning_text
+from conclave.command.terminal import colorize, labeled, reworded, terminal_width, wrap_text
 from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -54,12 +56,13 @@ class FaultDisplay:
         return f"{names}{outage:<{len(_OUTAGE)}}  " if self._has_outages else names
 
     def _has_columns(self) -> bool:
-        width = terminal_width()
-        return width is None or width - len(self._columns("", "", "")) - 4 >= _MIN_RESULT_WIDTH
+        return terminal_width() - len(self._columns("", "", "")) - 4 >= _MIN_RESULT_WIDTH
 
     def _row_text(self, row: FaultRow) -> str:
         names = self._columns(row.fault, row.switch_text, str(row.outage or ""))
-        result = printable(reworded(row.result_text))
+        vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
+        caveat = f"; {', '.join(vacuous)} only vacuously" if vacuous else ""  # the limits follow the table
+        result = printable(reworded(replace(row, caveat=caveat).result_text))
 
         # The lines are wrapped before they get colors, whose codes take no room.
         if self._has_columns():
@@ -91,6 +94,21 @@ class FaultDisplay:
         lines += [wrap_text(printable(line), "", 2) for line in table.coverage]
         for reason, faults in table.not_tried_by_reason.items():
             lines.append(wrap_text(printable(f"{', '.join(faults)} ({reason})"), "not tried: "))
-        lines += [wrap_text(printable(note), "note: ") for note in table.notes]
-        print("\n".join(lines))
-        sys.stdout.flush()
+        lines += [*_limits(table), labeled("note", *map(printable, table.notes))]
+        print(join_lines(lines), flush=True)
+
+
+def _limits(table: FaultTable) -> Iterator[str]:
+    """State each limit once, for the rows that say that something holds."""
+    rows = [
+        row
+        for row in table.rows
+        if row.outcome is Outcome.HOLDS or (row.holding and (row.undecided or not row.violations))
+    ]
+    blocks: dict[str, dict[str, Sequence[str]]] = {
+        "covered": {row.fault: row.covered for row in rows},
+        "assumed": {row.fault: row.assumed for row in rows},
+        "vacuous": {row.fault: [", ".join(n for n in row.vacuous if n not in MAIN_PROPERTIES)] for row in rows},
+    }
+    for label, by_row in blocks.items():
+        yield labeled(label, *map(printable, named_lines(phrases_by_subject(by_row), list(by_row))))

@@ -11,15 +11,16 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
-from textwrap import fill, indent
+from textwrap import indent
 from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
 from conclave.checking.saved.saved_run import has_counterexample
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.command.as_json import run_as_dict, verdict_as_dict
-from conclave.command.show import mark, violations_text, warning_text
-from conclave.command.terminal import colorize
+from conclave.command.show import violations_text
+from conclave.command.show_verdicts import mark, warning_text
+from conclave.command.terminal import colorize, wrap_text
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
 from conclave.regression.suites.comparison_files import ComparisonResult
@@ -62,14 +63,14 @@ class SuiteTable:
             sign = colorize("new ", Outcome.UNKNOWN)
         else:
             sign = colorize("FAIL", Outcome.VIOLATED)
-        print(f"  {sign} {config.name:<{self._width}}  {_result_text(checked)}", flush=True)
+        print(wrap_text(_result_text(checked), f"  {sign} {config.name:<{self._width}}  ", 9), flush=True)
 
         if not is_new:  # recorded changes are listed at the end
             for difference in checked.differences:
-                print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
+                print(wrap_text(str(difference), f"       {colorize('differs', Outcome.VIOLATED)}: ", 9))
             _show_new_counterexample(checked)
         for note in checked.remarks:
-            print(fill(f"note: {note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9, break_on_hyphens=False))
+            print(wrap_text(note, "       note: ", 9))
 
         for warning in checked.warnings:
             shown = warning
@@ -128,7 +129,7 @@ class SuiteTable:
         if any(r.configuration.engine != EXPLORER and _has_new_unknown(r) for r in failed):
             print("To leave out a property that stays unknown, name the others in the suite: only = [...]")
         for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
-            print(fill(f"note: {correction}", 120, subsequent_indent="  "))
+            print(wrap_text(str(correction), "note: "))
 
         # Recording is suggested only for the user's own suites, not for the shipped ones.
         recordable = {r.configuration.suite for r in failed if _can_be_recorded(r)}
@@ -153,7 +154,7 @@ def _show_new_counterexample(checked: SuiteResult) -> None:
             assert verdict.trace is not None
             model = result.model if verdict.beyond else verdict.trace.model
             shown = simplify_traces(replace(result, model=model, verdicts=(verdict,)), explain=())
-            print(indent(f"\n{title_of(result.name, model)}\n{violations_text(shown.verdicts)}\n", " " * 7))
+            print(f"\n{title_of(result.name, model)}\n{violations_text(shown.verdicts)}\n")
             return
 
 
@@ -268,8 +269,12 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
 
 def _qualifiers(holding: Sequence[Verdict]) -> str:
     """Count what limits the properties that hold: " (3 up to the horizon, 1 vacuously)"."""
-    counts = Counter(verdict.limit_qualifier for verdict in holding if verdict.limit_qualifier)
-    counts.update(" vacuously" for verdict in holding if verdict.vacuous)
+    counts = Counter[str]()
+    for proof in (verdict for verdict in holding if verdict.is_proof):
+        counts[" with probability 1"] += proof.is_almost_sure
+        counts[" up to the horizon"] += bool(proof.horizon)
+        counts.update(f" in {runs}" for runs in proof.extent.restrictions)
+    counts += Counter(" vacuously" for verdict in holding if verdict.vacuous)  # adding drops the zeros
     if not counts:
         return ""
     return f" ({', '.join(f'{count}{qualifier}' for qualifier, count in counts.items())})"

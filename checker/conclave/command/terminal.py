@@ -4,9 +4,14 @@ import os
 import re
 import shutil
 import sys
-import textwrap
 
 from conclave.semantics.results.verdict import Outcome
+
+PIPED_WIDTH = 120
+_MARGIN = 9
+
+_WORD = r"(\s*)((?<=: )conclave [^;,\n]+$|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
+"""A gap, and what stays on one line: a command at the end, so that it can be copied, a word, "98 598" or "2 s"."""
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 
@@ -27,10 +32,8 @@ def reworded(text: str) -> str:
     return text
 
 
-def terminal_width() -> int | None:
-    if sys.stdout.isatty():
-        return shutil.get_terminal_size().columns
-    return None
+def terminal_width() -> int:
+    return shutil.get_terminal_size().columns if sys.stdout.isatty() else PIPED_WIDTH
 
 
 def fits_terminal(text: str) -> bool:
@@ -38,15 +41,30 @@ def fits_terminal(text: str) -> bool:
     return not sys.stdout.isatty() or text.count("\n") + 2 <= shutil.get_terminal_size().lines
 
 
-def wrap_text(text: str, start: str = "", hang: int = 2, piped_width: int | None = None) -> str:
-    """Wrap ``start + text`` to the terminal's width or ``piped_width``, indenting continuation lines by ``hang``."""
-    width = terminal_width() or piped_width
-    if width is None:
-        return start + text
-    return textwrap.fill(
-        text, max(width, hang + 20), initial_indent=start, subsequent_indent=" " * hang,
-        break_long_words=False, break_on_hyphens=False,
-    )  # fmt: skip
+def wrap_text(text: str, start: str = "", hang: int = 2) -> str:
+    """Wrap ``start + text`` to the terminal's width, indenting continuation lines by ``hang``."""
+    width = max(terminal_width(), hang + 20)
+    lines = [start]
+    for k, (gap, word) in enumerate(re.findall(_WORD, text)):
+        if "\n" in gap or (k and _columns(lines[-1] + gap + word) > width):
+            lines.append(" " * hang + word)
+        else:
+            lines[-1] += gap + word
+    return "\n".join(lines)
+
+
+def _columns(line: str) -> int:
+    """The codes of colors take no room."""
+    return len(re.sub(r"\x1b\[\d+m", "", line))
+
+
+def labeled(label: str, *items: str) -> str:
+    """Format a block with a label in its margin, and a line for each item. Without items, the block is empty."""
+    lines = []
+    for k, item in enumerate(filter(None, items)):
+        margin = "" if k else f"{label} "
+        lines.append(wrap_text(item, margin.ljust(_MARGIN), _MARGIN + 2))
+    return "\n".join(lines)
 
 
 def colorize(text: str, outcome: Outcome) -> str:

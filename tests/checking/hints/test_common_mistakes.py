@@ -21,7 +21,7 @@ from conclave import (
     when,
     within,
 )
-from conclave.command.show import verdicts_text
+from conclave.command.show_verdicts import verdicts_text
 from conclave.errors import ConclaveWarning, UsageError
 
 Node = Election.Node

@@ -77,7 +77,7 @@ class Heir(Election):
 
 def test_a_goal_that_holds_initially() -> None:
     found = verdict(Heir(n=2, crashes=1), "termination")
-    assert (found.outcome, found.vacuous) == (Outcome.HOLDS, "elected is true in every initial state")
+    assert (found.outcome, found.vacuous) == (Outcome.HOLDS, "a node leads in every initial state")
 
 
 def test_a_strongly_fair_link_delivers_messages_sent_infinitely_often() -> None:
@@ -408,7 +408,7 @@ class Silent(Election):
 def test_a_goal_unreached_before_the_horizon_is_unknown() -> None:
     verdict = run(Silent(n=2), "no dead end").verdict("no dead end")
     assert verdict.outcome is Outcome.UNKNOWN
-    assert verdict.reason.startswith("from the start, no run reaches 'agreed' before the horizon")
+    assert verdict.reason.startswith("from the start, no run reaches agreement on a live leader before the horizon")
 
 
 def test_bounded_search_up_to_the_horizon() -> None:

@@ -119,6 +119,10 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
     [
         ("lasso", "loop"),
         ("lassos", "loop"),
+        ("heartbeat", "restart_timer"),
+        ("heartbeats", "restart_timer"),
+        ("safety", "never happens"),
+        ("liveness", "eventually"),
         ("vacuously", "could"),
         ("tie", "together"),
         ("ties", "together"),

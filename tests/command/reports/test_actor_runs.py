@@ -8,6 +8,8 @@ import pytest
 from conclave import Actor, Param, Party, check
 from conclave.command.reports.evidence import trace_player
 from conclave.command.reports.flow import message_flow
+from conclave.command.reports.folding import routine_steps
+from conclave.command.reports.text import trace_text
 from conclave.command.reports.trace_data import trace_data
 from conclave.command.show import violations_text
 from conclave.systems.programs.formatting import format_packet
@@ -71,7 +73,7 @@ def test_the_table_has_a_row_for_each_attribute_that_changes(verdict):
 
 def test_a_long_run_shows_its_rare_changes_and_counts_the_other_steps(verdict):
     short, whole = violations_text([verdict]), violations_text([verdict], everything=True)
-    listed = short.partition("initially")[2].partition("node 0")[0]
+    listed = trace_text(verdict.trace, folded=routine_steps(message_flow(verdict.trace)))
     numbers = [int(number) for number in re.findall(r"^ ?(\d+)  ", listed, re.MULTILINE)]
     counted = sum(map(int, re.findall(r"(\d+) (?:step|tick)", listed)))
     assert len(numbers) == 4 and len(numbers) + counted == len(verdict.trace) == numbers[-1]

@@ -28,6 +28,7 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.scope_text import early_timeouts_suffix
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
@@ -235,7 +236,9 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
     notes = list(result.notes)
     if proved := [name for name in holding if name in counted.proved]:
         how = f"with {counted.names} as a Counter{early_timeouts_suffix(result.model)}"
-        notes.append(f"{', '.join(proved)}: proved beyond the horizon, too, {how}")
+        notes.append(DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, {how}"))
+        if not early_timeouts_suffix(result.model):
+            verdicts = tuple(replace(v, is_proved_beyond=v.property in proved) for v in verdicts)
     if partly := [name for name in holding if name in unknown and name not in proved]:
         notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
     return replace(

@@ -66,7 +66,7 @@ def _assumptions_on_clock(model: Model, clock: Clock) -> Iterator[Assumption]:
 
     text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
     if slow_links:
-        text += f", except on a slow link, which stalls for up to {stall} ({LONGEST_STALL}= covers more)"
+        text += f", except on a slow link, which stalls for up to {stall} (see {LONGEST_STALL}=)"
     is_paused = any(rule.name in clock.timeouts and rule.expiry is None for rule in model.rules)
     if is_paused:
         text += f"; a node is paused or hung for up to {stall}"
@@ -87,7 +87,7 @@ def _random_timeouts(model: Model) -> list[str]:
 
 def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
     if random := _random_timeouts(model):
-        text = f"{join_with_and(random)} expires together with others only finitely often (random=True)"
+        text = f"ties of {join_with_and(random)} stop eventually"
         for name in random:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
 

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -12,7 +13,7 @@ def with_credits(result: Run) -> Run:
     for verdict in result.verdicts:
         if verdict.is_beside_explorer and verdict.outcome is not Outcome.UNKNOWN and not verdict.beyond:
             by_credit.setdefault(_credit(verdict), []).append(verdict.property)
-    notes = (f"{', '.join(names)}: {credit}" for credit, names in by_credit.items())
+    notes = (DetailNote(f"{', '.join(names)}: {credit}") for credit, names in by_credit.items())
     return replace(result, notes=(*result.notes, *notes))
 
 

@@ -50,6 +50,7 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Stop, Verdict
@@ -79,7 +80,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         path = candidates.path(state)
         trace = replay(runs.exploration.model, *runs.decode_path(path.initial, path.steps))
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
-        goals = _describe_goals(obligation.goals)
+        goals = describe_standard_goal(type(trace.model), verdict.property) or _describe_goals(obligation.goals)
         cut_rules = " and ".join(candidates.cut_rules_from(state))
         reason = (
             f"{when}, no run reaches {goals} before the horizon, although there is room for "

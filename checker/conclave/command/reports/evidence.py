@@ -11,7 +11,8 @@ from functools import partial
 from conclave.base.numerals import in_units
 from conclave.command.reports.failed_proof import failed_proof_markup
 from conclave.command.reports.false_parts import false_parts_markup
-from conclave.command.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
+from conclave.command.reports.flow import MessageFlow, idle_steps, message_flow
+from conclave.command.reports.folding import routine_steps
 from conclave.command.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.command.reports.page import paragraph
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH

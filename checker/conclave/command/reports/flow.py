@@ -1,4 +1,4 @@
-"""The content of a sequence diagram, before layout: lanes, arrows, spans, partitions, and the steps to fold.
+"""The content of a sequence diagram, before layout: lanes, arrows, spans and partitions.
 
 ``message_flow`` reads a trace for both renderers, ``sequence/svg.py`` and ``sequence/text.py``. Each party gets a lane,
 and each message an arrow from its send to its end. Who leads, is down, is paused or is cut off comes from asking the
@@ -8,19 +8,16 @@ pixels.
 """
 
 import textwrap
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations, groupby, permutations
 
-from conclave.base.numerals import plural
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import RuleKind
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.time_axis import TimeAxis
@@ -32,10 +29,6 @@ MAX_LANES_WITH_IDLE = 16
 _MIN_LINE_WIDTH = 12
 _MAX_UNBROKEN = 14
 """The sides of five nodes fit on one line."""
-_LONG_RUN = 20
-"""Runs of up to this many steps are shown in full."""
-_SHOWN_STEPS = 14
-"""A folded run shows rare changes as long as it stays within this many steps."""
 
 
 @dataclass(frozen=True)
@@ -310,52 +303,3 @@ def _connectivity_label(trace: Trace, state: State) -> str:
         elif (j, i) in unreachable:
             links.append(f"{names[j]}→{names[i]}")
     return ", ".join(links)
-
-
-def routine_steps(flow: MessageFlow) -> frozenset[int]:
-    """Return the steps besides faults, changes of leadership, the ends of the run, and the rarest changes.
-
-    A report folds them in a long run of actors. Heartbeats and retries change the same attributes again and again, so
-    the rarer a change, the more it tells.
-    """
-    trace = flow.trace
-    if len(trace) <= _LONG_RUN or not Traits.of(trace.model).holds_objects:
-        return frozenset()
-
-    shown = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}
-    if trace.loop_start is not None:
-        shown.add(trace.loop_start + 1)
-    shown |= {number for span in flow.leading for number in (span.first, span.last + 1)}
-    shown |= {a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)}
-
-    for numbers in sorted(_steps_by_attribute(trace), key=len):
-        if len(shown | numbers) <= _SHOWN_STEPS:
-            shown |= numbers
-    return frozenset(step.number for step in trace) - shown
-
-
-def _steps_by_attribute(trace: Trace) -> list[set[int]]:
-    """Return for each attribute the relevant steps that change it in any actor, other than that actor's start."""
-    steps = defaultdict[str, set[int]](set)
-    for step in trace:
-        if step.number not in trace.aside and step.rule.name != "on_start":
-            for change in step.changes:
-                if change.variable == "actor":
-                    _, _, attribute = change.place.partition("].")
-                    steps[attribute].add(step.number)
-    return list(steps.values())
-
-
-def describe_fold(trace: Trace, first: int, folded: frozenset[int]) -> str:
-    """Describe the consecutive folded steps from ``first`` on; "" if ``first`` does not begin such a stretch."""
-    if first - 1 in folded:
-        return ""
-
-    end = next(number for number in range(first, len(trace) + 2) if number not in folded)
-    waits = [step.step for step in trace.steps[first - 1 : end - 1] if step.rule.timing is Timing.TICK]
-    others = end - first - len(waits)
-    # One step of a live run may pass many ticks.
-    ticks = sum(next((one.value for one in step.arguments if one.name == "count"), 1) for step in waits)
-
-    counts = ((others, "step"), (ticks, "tick"))
-    return ", ".join(plural(count, noun) for count, noun in counts if count)

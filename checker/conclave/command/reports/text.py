@@ -4,7 +4,8 @@ import textwrap
 from collections.abc import Iterator
 from decimal import ROUND_CEILING
 
-from conclave.command.reports.flow import describe_fold, partition_spans, partition_variables
+from conclave.command.reports.flow import partition_spans, partition_variables
+from conclave.command.reports.folding import describe_fold
 from conclave.command.reports.timeline.text import timeline_text
 from conclave.language.rules import Timing
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
@@ -69,7 +70,7 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
             continue
         if step.number not in folded:
             yield from _step_lines(trace, step, margin, axis)
-        elif stretch := describe_fold(trace, step.number, folded):
+        elif stretch := describe_fold(trace, step.number, folded, axis):
             yield f"{'⋮':>{margin}}  {stretch}", 0
         sides = partition_sides(trace.model, step.rule, step.step)
         if partitions.get(step.number, sides) != sides:

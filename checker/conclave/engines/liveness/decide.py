@@ -35,12 +35,15 @@ from conclave.language.formulas.formula import (
     AG,
     Always,
     And,
+    Atom,
     Constant,
     CtlFormula,
+    Eventually,
     Formula,
     FormulaLike,
     Implies,
     LeadsTo,
+    Not,
     StepAtom,
     as_formula,
     is_ctl,
@@ -105,7 +108,7 @@ def check(
 
     if not finds_vacuity:
         return TemporalResult(True)
-    return TemporalResult(True, vacuous=find_vacuity(original, lambda part: checker.holds(rewrite(part))))
+    return TemporalResult(True, vacuous=find_vacuity(original, checker.holds, rewrite))
 
 
 @dataclass
@@ -263,10 +266,14 @@ class TemporalChecker:
         return find_fair_sccs(arena, region, roots)
 
 
-def find_vacuity(formula: Formula, holds: Callable[[Formula], bool]) -> str | None:
+def find_vacuity(
+    formula: Formula, holds: Callable[[Formula], bool], weaken: Callable[[Formula], Formula] = lambda formula: formula
+) -> str | None:
     """Return a message that names an antecedent that is never true, or None.
 
     This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
+
+    weaken: excuses the runs that a bound cuts off.
     """
     for implication, antecedent, is_global in _antecedents(formula, False):
         if isinstance(antecedent, Constant):
@@ -274,9 +281,24 @@ def find_vacuity(formula: Formula, holds: Callable[[Formula], bool]) -> str | No
         never: Formula = ~antecedent
         if is_global:
             never = AG(never) if is_ctl(formula) else Always(never)
-        if holds(never):
-            return f"{implication} holds only because {antecedent} is never true {_describe_scope(formula, is_global)}"
+        # Steps may well stop in a run that a bound cuts off, so that run refutes that they never do.
+        steps = _stopping_steps(antecedent)
+        if not holds(never if steps else weaken(never)):
+            continue
+        if steps:
+            return f"every fair run takes {steps} infinitely often"
+        if isinstance(antecedent, Atom) and antecedent.name == "can elect":
+            return "no leader can ever be elected"
+        return f"{implication} holds only because {antecedent} is never true {_describe_scope(formula, is_global)}"
     return None
+
+
+def _stopping_steps(premise: Formula) -> str:
+    """Return the steps of which a premise says that they stop. Conclave adds such premises for faults and ties."""
+    match premise:
+        case Eventually(Always(Not(StepAtom(name=names)))):
+            return names
+    return ""
 
 
 def _describe_scope(formula: Formula, is_global: bool) -> str:

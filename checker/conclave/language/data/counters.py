@@ -4,8 +4,10 @@ Counters are only compared with each other, copied and increased. Two states tha
 counters therefore behave the same, and share one *normal form*, in which the smallest counter is 0.
 """
 
+import sys
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
+from itertools import chain
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
@@ -59,7 +61,21 @@ class Counter(Domain[int]):
             kinds.append(self)
         kind = next(k for k, counter in enumerate(kinds) if counter is self)
         spread = lifted_spread(model, spread)
-        return CounterType(self.name or f"Counter at {self.position}", absolute_limit(model) or spread, kind)
+        name = self.name or f"Counter at {self.position}"
+        return CounterType(name, absolute_limit(model) or spread, kind, self.name or self._label(type(model)))
+
+    def _label(self, model: type) -> str:
+        """Return the counter's name in a module of the model, or else that of the first declaration that uses it."""
+        modules = (getattr(sys.modules.get(cls.__module__), "__dict__", {}) for cls in model.__mro__)
+        in_modules = (name for module in modules for name, value in module.items() if value is self)
+        users = (name for cls in model.__mro__ for name, value in vars(cls).items() if self._is_part_of(value))
+        return next(chain(in_modules, users), "a Counter")
+
+    def _is_part_of(self, declared: object) -> bool:
+        if not isinstance(declared, Domain):
+            return False
+        parts = vars(declared).get("fields", vars(declared))
+        return declared is self or any(map(self._is_part_of, parts.values()))
 
     def _in_effect(self, model: type) -> Domain[Any]:
         """Return this counter's redeclaration in a subclass, or else the counter itself."""

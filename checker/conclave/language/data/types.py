@@ -313,18 +313,20 @@ class OutOfRange(ModelFault):
 class CounterType(ScalarType):
     """An unbounded counter, stored as its distance from the smallest one, which is at most ``spread``.
 
-    ``kind`` distinguishes counter types of one model that have the same name.
+    ``kind`` distinguishes counter types of one model that have the same name. Suites store ``name``, so the
+    ``label`` is what the reader sees of a counter that is no attribute of its model.
     """
 
     name: str
     spread: int
     kind: int = 0
+    label: str = field(default="", compare=False, repr=False)
 
     def is_comparable_to(self, other: object) -> bool:
         return isinstance(other, CounterType) and (self.name, self.kind) == (other.name, other.kind)
 
     def with_spread(self, spread: int) -> CounterType:
-        return CounterType(self.name, spread, self.kind)
+        return CounterType(self.name, spread, self.kind, self.label)
 
     @property
     def size(self) -> int:
@@ -340,7 +342,7 @@ class CounterType(ScalarType):
         return index
 
     def __str__(self) -> str:
-        return self.name
+        return self.label or self.name
 
 
 @dataclass(frozen=True)

@@ -33,7 +33,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.covering import describe_limits, withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
@@ -270,9 +270,13 @@ class RowCheck:
             outcomes.append(Outcome.UNKNOWN)
             reasons.append(f"{name} is not checked: {result.left_out[name]}")
 
+        proofs = [verdict for verdict in result.verdicts if verdict.is_proof]
+        covered = [phrase for proof in proofs for phrase in describe_limits(proof, result.verdicts)]
+        covered += [f"{proof.property} with probability 1" for proof in proofs if proof.is_almost_sure]
         caveat = caveat_of(holding or by_outcome[Outcome.HOLDS])
         if has_timed_links(result.model) and not result.model.parameters[SLOW_LINKS]:
             caveat = f" with no slow link{caveat}"
+            covered.append("no slow link")
 
         idle = idle_parameters(result)
         has_effect = any(name not in idle for name in self._fault.values)
@@ -284,6 +288,8 @@ class RowCheck:
             holding=tuple(verdict.property for verdict in holding),
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
             caveat=caveat,
+            covered=tuple(dict.fromkeys(covered)),
+            assumed=tuple(dict.fromkeys(one.text or one.condition for proof in proofs for one in proof.assumptions)),
             vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
             limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
             reason=reasons[0] if reasons else "",

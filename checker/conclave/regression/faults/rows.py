@@ -125,6 +125,7 @@ class FaultRow:
     left_out: the reason for each property that is not checked in this row.
     why_idle: why the fault happens, but can change nothing.
     is_endless: whether the reason names a number that keeps growing, so that more time would not help.
+    covered: the limits of the row's proofs, one phrase each. ``assumed`` has their assumptions.
     """
 
     fault: str
@@ -147,6 +148,8 @@ class FaultRow:
     left_out: Mapping[str, str] = field(default_factory=dict)
     why_idle: str = ""
     is_endless: bool = False
+    covered: tuple[str, ...] = ()
+    assumed: tuple[str, ...] = ()
 
     @property
     def checked(self) -> list[str]:

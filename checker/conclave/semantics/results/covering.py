@@ -1,6 +1,6 @@
 """Decides whether an engine's answer covers the question that was asked about a model."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
@@ -33,6 +33,23 @@ def covers(verdict: Verdict, known: Sequence[Verdict] = ()) -> bool:
     if verdict.outcome is Outcome.UNKNOWN:
         return False
     return verdict.trace is not None or find_gap(verdict.limits, known) is None
+
+
+def describe_limits(verdict: Verdict, known: Sequence[Verdict]) -> Iterator[str]:
+    """Yield a phrase for each limit that no other proof has lifted. That of timing only repeats the assumptions."""
+    for limit in verdict.limits:
+        if limit.kind is not LimitKind.TIMING and not (verdict.is_proof and _is_lifted(limit, verdict, known)):
+            yield f"up to the horizon: {limit.text}" if limit.is_horizon else f"only {limit.text}"
+
+
+def _is_lifted(limit: Limit, proof: Verdict, known: Sequence[Verdict]) -> bool:
+    if limit.is_horizon:
+        return proof.is_proved_beyond
+    if not limit.excludes_errors or limit.is_of_engine:
+        return False
+    # No run is left out if none of the same runs has a model error.
+    error_free = filter(_shows_that_sizes_suffice, known)
+    return any(one.extent.setting == proof.extent.setting and {*one.limits} <= {*proof.limits} for one in error_free)
 
 
 def withdraw_uncovered(verdicts: Sequence[Verdict]) -> tuple[Verdict, ...]:

@@ -13,6 +13,9 @@ from conclave.language.properties import SUPERSEDED, Property, TemporalProperty,
 MAY_BE_ALMOST_SURE = ("termination", "recovery")
 """The properties that a model may claim with probability 1."""
 
+MAIN_PROPERTIES = ("uniqueness", "termination", "recovery")
+"""The other standard properties mostly hold or fail with these."""
+
 STABILITY = "stability"
 """The property that is claimed only by name."""
 
@@ -123,6 +126,14 @@ def claims_stability(cls: type[Election]) -> bool:
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:
     """Return those of the properties ``names`` that ``cls`` does not claim."""
     return [name for name in unclaimed_properties(cls) if name in names]
+
+
+def describe_standard_goal(cls: type[Model], name: str) -> str | None:
+    """Return in words what a standard property waits for, since the user has not written its formula."""
+    if not issubclass(cls, Election):
+        return None
+    agreement = "agreement on a live leader"
+    return {"termination": "a live leader", "recovery": "one undisputed leader", "no dead end": agreement}.get(name)
 
 
 def normalize_property_name(name: str) -> str:

@@ -7,9 +7,14 @@ class DetailNote(str):
     """How a result was found, which limits no verdict. The terminal shows it only with ``--verbose``."""
 
 
+class AssumptionNote(str):
+    """Repeats one of ``Run.assumptions``."""
+
+
 class TimeNote(str):
     """How long a check took. ``work`` says what was done in that time."""
 
+    seconds: float
     work: tuple[str, ...]
 
 
@@ -19,6 +24,7 @@ class CertificateNote(str):
 
 def time_note(seconds: float, *work: str) -> str:
     note = TimeNote(", ".join([*work, f"{seconds:.2f} s in all"]))
+    note.seconds = seconds
     note.work = work
     return note
 

@@ -5,8 +5,9 @@ the parameters of the model. A parameter is described as a budget of faults only
 model may have replaced the rule, or use the name for something else.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
+from typing import NamedTuple
 
 from conclave.base.numerals import plural
 from conclave.language.classes.overriding import suppressed_steps
@@ -35,6 +36,14 @@ class Method(Enum):
     RANDOM_RUNS = "random runs"
 
 
+class Setting(NamedTuple):
+    """The configuration of a verdict, in phrases. It may be wider than the one that the user has asked about."""
+
+    parameters: tuple[str, ...] = ()
+    faults: tuple[str, ...] = ()
+    early_timeouts: str = ""
+
+
 @dataclass(frozen=True)
 class Extent:
     """The scope of a verdict, as data.
@@ -54,6 +63,7 @@ class Extent:
     details: tuple[str, ...] = ()
     limits: tuple[Limit, ...] = ()
     states_at_horizon: int | None = None
+    setting: Setting = field(default=Setting(), compare=False)
 
     @property
     def excludes_errors(self) -> bool:
@@ -102,6 +112,10 @@ NO_FAULTS = "no faults"
 
 def describe_faults(model: Model) -> str:
     """Return text such as "at most 1 crash, any number of lost messages, reordering links", or "no faults"."""
+    return ", ".join(_fault_phrases(model))
+
+
+def _fault_phrases(model: Model) -> list[str]:
     phrases = [_describe_budget(model.parameters[name], name) for name in _effective_faults(model)]
     if (
         clock_of(model) is not None
@@ -129,11 +143,11 @@ def describe_faults(model: Model) -> str:
     if custom:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
 
-    text = ", ".join(phrases) or NO_FAULTS
+    phrases = phrases or [NO_FAULTS]
     lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
     if lost:
-        text += f", without the environment's {' and '.join(lost)}"
-    return text
+        phrases.append(f"without the environment's {' and '.join(lost)}")
+    return phrases
 
 
 def _effective_faults(model: Model) -> list[str]:
@@ -203,15 +217,7 @@ def belongs_to_environment(rule: Rule) -> bool:
     return is_built_in and not is_for_user_code
 
 
-def describe_scope(model: Model, extent: Extent | None = None) -> str:
-    """Return text such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive"."""
-    extent = extent or Extent(Method.NONE)
-    is_every_n = extent.method is Method.EVERY_N
-    if extent.method is Method.RANDOM_RUNS:
-        parts = [f"random runs of up to {plural(extent.steps or 0, 'step')}"]
-    else:
-        parts = ["all interleavings"]
-
+def _parameter_phrases(model: Model, method: Method) -> list[str]:
     # ``describe_faults`` speaks for these parameters, so they are not listed as name=value.
     suppressed = {
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
@@ -219,16 +225,38 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
     covered = {*_effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
     if budget_of(model):
         covered.add(EARLY_TIMEOUTS)
+
+    parts = []
     for name, parameter in model.declared_parameters.items():
         value = model.parameters[name]
         if name not in covered and (name == "n" or parameter.show(value) != parameter.show(parameter.default)):
-            parts.append("every n" if is_every_n and name == "n" else f"{name}={parameter.show(value)}")
+            parts.append("every n" if method is Method.EVERY_N and name == "n" else f"{name}={parameter.show(value)}")
+    return parts
 
-    faults = describe_faults(model)
-    if faults != NO_FAULTS or any(
-        name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS, SLOW_LINKS}
-    ):
-        parts.append(faults)
+
+def _stated_faults(model: Model) -> list[str]:
+    """Return nothing for a model that knows no faults."""
+    faults = _fault_phrases(model)
+    knows_faults = any(name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS, SLOW_LINKS})
+    return faults if knows_faults or faults != [NO_FAULTS] else []
+
+
+def setting_of(model: Model, method: Method) -> Setting:
+    early = _describe_early_timeouts(model)
+    faults = tuple(phrase for phrase in _stated_faults(model) if phrase != early)
+    return Setting(tuple(_parameter_phrases(model, method)), faults, early)
+
+
+def describe_runs(extent: Extent) -> str:
+    if extent.method is Method.RANDOM_RUNS:
+        return f"random runs of up to {plural(extent.steps or 0, 'step')}"
+    return "all interleavings"
+
+
+def describe_scope(model: Model, extent: Extent | None = None) -> str:
+    """Return text such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive"."""
+    extent = extent or Extent(Method.NONE)
+    parts = [describe_runs(extent), *_parameter_phrases(model, extent.method), *_stated_faults(model)]
     if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"
         parts += [f"{plural(extent.states or 0, 'state')}", coverage]

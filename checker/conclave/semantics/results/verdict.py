@@ -33,7 +33,8 @@ from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.scope_text import Extent, Method, describe_scope
+from conclave.semantics.results.notes import AssumptionNote, DetailNote
+from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace
 
@@ -144,6 +145,8 @@ class Verdict:
     """Whether an unknown takes back a violation, and not a proof."""
     failover: Failover | None = None
     """If the explorer finds that a model with durations recovers, how long that takes at worst."""
+    is_proved_beyond: bool = False
+    """Whether a second proof covers the runs beyond the horizon."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -257,7 +260,9 @@ def with_preamble(unknown: Verdict, finding: str) -> Verdict:
 
 
 def met_initially(verdict: Verdict, goal: object) -> Verdict:
-    return replace(verdict, vacuous=f"{goal} is true in every initial state", is_met_initially=True)
+    is_standard = verdict.property == "termination" and str(goal) == "elected"
+    fact = "a node leads" if is_standard else f"{goal} is true"
+    return replace(verdict, vacuous=f"{fact} in every initial state", is_met_initially=True)
 
 
 def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) -> Run:
@@ -287,6 +292,10 @@ class VerdictBuilder:
     def scope(self) -> str:
         return describe_scope(self.model, self.extent)
 
+    @cached_property
+    def _setting(self) -> Setting:
+        return setting_of(self.model, self.extent.method)
+
     def limited_by(self, limits: tuple[Limit, ...]) -> VerdictBuilder:
         return replace(self, extent=replace(self.extent, limits=limits))
 
@@ -308,7 +317,7 @@ class VerdictBuilder:
             doc=prop.doc,
             reason=reason,
             is_shortest=self.finds_shortest,
-            extent=self.extent,
+            extent=replace(self.extent, setting=self._setting),
             is_almost_sure=isinstance(prop, TemporalProperty) and prop.is_almost_sure,
             **evidence,
         )
@@ -477,7 +486,7 @@ class Run:
 
     def _stating(self, lines: Iterable[str]) -> Run:
         new = [line for line in dict.fromkeys(lines) if line and line not in self.assumptions]
-        notes = (*self.notes, *(f"assumed: {line}" for line in new))
+        notes = (*self.notes, *(AssumptionNote(f"assumed: {line}") for line in new))
         return replace(self, notes=notes, assumptions=(*self.assumptions, *new))
 
     @property
@@ -514,8 +523,12 @@ class Run:
         if self.unreached:
             remarks.append(coverage_note(self.unreached))
         if self.sizes:
-            remarks.append(f"sizes that suffice: {', '.join(self.sizes)}")
-        remarks += [f"not checked ({reason}): {', '.join(group)}" for reason, group in names.items()]
+            remarks.append(DetailNote(f"sizes that suffice: {', '.join(self.sizes)}"))
+        for reason, group in names.items():
+            note = f"not checked ({reason}): {', '.join(group)}"
+            has_own_lines = all(name in self.unchecked for name in group)
+            is_moot = group == ["no dead leader"] and self.model.parameters.get("crashes") == 0
+            remarks.append(DetailNote(note) if has_own_lines or is_moot else note)
         return remarks
 
     def verdict(self, name: str) -> Verdict:

@@ -62,7 +62,7 @@ def with_absolute_counters(trace: Trace) -> Trace:
         state = steps[-1].state or state
 
     result = replace(trace, model=stepper.absolute, steps=tuple(steps))
-    grown = " and ".join(f"{name} grows by {amount}" for name, amount in _absolute_growth(model, result).items())
+    grown = " and ".join(f"{typ} grows by {amount}" for typ, amount in _absolute_growth(model, result).items())
     if not grown:
         return result
     return replace(result, remark=f"Each time round, {grown}. {trace.remark}".strip())
@@ -102,10 +102,10 @@ def loop_growth(trace: Trace) -> dict[str, int]:
     """Return how much the minimum of each growing counter type increases in one iteration of a lasso's loop."""
     if not trace.model.counting or trace.loop_start is None:
         return {}
-    return _absolute_growth(trace.model, with_absolute_counters(trace))
+    return {typ.name: amount for typ, amount in _absolute_growth(trace.model, with_absolute_counters(trace)).items()}
 
 
-def _absolute_growth(model: Model, absolute: Trace) -> dict[str, int]:
+def _absolute_growth(model: Model, absolute: Trace) -> dict[CounterType, int]:
     """Like ``loop_growth``, for a run with absolute counters. ``model`` is the normalizing one."""
     if absolute.loop_start is None:
         return {}
@@ -114,7 +114,7 @@ def _absolute_growth(model: Model, absolute: Trace) -> dict[str, int]:
         model.load(state)
         minima.append(counter_minima(model))
     before, after = minima
-    return {typ.name: number - before[typ] for typ, number in after.items() if number > before.get(typ, number)}
+    return {typ: number - before[typ] for typ, number in after.items() if number > before.get(typ, number)}
 
 
 def absolute_model(model: Model, limit: int = ABSOLUTE_SPREAD) -> Model:

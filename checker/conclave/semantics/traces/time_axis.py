@@ -1,6 +1,7 @@
 """The time of each step of a run with durations, in the author's unit. Reports show ticks in a row as one."""
 
-from itertools import accumulate, pairwise
+from functools import cached_property
+from itertools import accumulate
 
 from conclave.language.model import Model, Rule
 from conclave.language.rules import Timing
@@ -30,8 +31,12 @@ class TimeAxis:
 
         ticks = [step for step, time in zip(trace, taken, strict=True) if time and not step.is_fault_of_environment]
         self.ticks = frozenset(step.number for step in ticks)
-        in_a_row = (step for step, following in pairwise(ticks) if following.number == step.number + 1)
-        self.merged = frozenset(step.number for step in in_a_row if not _is_notable(trace, step))
+        self._trace = trace
+
+    @cached_property
+    def merged(self) -> frozenset[int]:
+        in_a_row = (number for number in self.ticks if number + 1 in self.ticks)
+        return frozenset(number for number in in_a_row if not _is_notable(self._trace, self._trace[number - 1]))
 
     def label(self, step: TraceStep, text: str) -> str:
         """Return "time 150" for a tick. Any other step keeps its ``text``, with the time if that has passed."""

@@ -47,7 +47,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD
-from conclave.semantics.results.notes import certificate_note
+from conclave.semantics.results.notes import DetailNote, certificate_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import (
@@ -252,7 +252,7 @@ class BddCheck:
                 method = _describe_method(subject, is_confirmed)
                 extent = Extent(Method.SYMBOLIC, is_confirmed=is_confirmed, details=(method,), limits=horizon)
                 builders |= dict.fromkeys(group, replace(self._builder, extent=extent))
-                self._notes.append(f"{', '.join(group)}: {method}")
+                self._notes.append(DetailNote(f"{', '.join(group)}: {method}"))
         if check.stopped is not None:
             # The time may end before the obligations are built.
             total = plural(check.count, "obligation") if check.count else "the obligations"

@@ -23,6 +23,7 @@ from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER, POR
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Outcome, Run
 
 if TYPE_CHECKING:
@@ -102,7 +103,7 @@ class PartialOrderEngine(Engine):
         verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors
         note = []
         if decided:
-            note.append(f"{', '.join(decided)}: by a search without the reduction")
+            note.append(DetailNote(f"{', '.join(decided)}: by a search without the reduction"))
 
         # The figures and notes describe a search from which some verdict comes.
         if any(verdict.engine == POR for verdict in verdicts.values()):

@@ -44,6 +44,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
@@ -476,4 +477,4 @@ def _reset_notes(system: TransitionSystem) -> Iterator[str]:
     cells = sorted(cell for _, values in system.reduction.resets for cell in values)
     if cells:
         names = ", ".join(dict.fromkeys(system.cells[cell].variable for cell in cells))
-        yield f"the search forgets these variables where they are never read again: {names}"
+        yield DetailNote(f"the search forgets these variables where they are never read again: {names}")

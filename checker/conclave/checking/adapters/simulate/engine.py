@@ -29,7 +29,7 @@ from conclave.semantics.requests.progress import Progress, RateMeter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.semantics.results.engine_names import SIMULATE
-from conclave.semantics.results.notes import time_note
+from conclave.semantics.results.notes import DetailNote, time_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBuilder
@@ -104,7 +104,7 @@ class Simulation:
         yield time_note(self.request.deadline.elapsed, plural(self.runs, "random run"), plural(sum(taken), "step"))
         if any(taken):
             counts = [f"{rule.name} {format_count(count)}" for rule, count in zip(rules, taken, strict=False) if count]
-            yield f"steps by rule: {', '.join(counts)}"
+            yield DetailNote(f"steps by rule: {', '.join(counts)}")
 
         instantiated = {instance.rule for instance in self.native.system.instances}
         for number, rule in enumerate(rules):

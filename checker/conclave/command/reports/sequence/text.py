@@ -1,9 +1,10 @@
-"""Renders a sequence diagram as text for ``--diagram``, with a column per node and a line per step.
+"""Renders a sequence diagram as text, with a column per node and a line per step.
 
 Arrows cannot slant, so a message is drawn on the line where it arrives. It is prefixed with the number of the sending
 step, unless that is the previous step.
 """
 
+import math
 import textwrap
 from collections.abc import Iterator
 from itertools import zip_longest
@@ -13,12 +14,12 @@ from rich.cells import cell_len
 from conclave.command.reports.flow import (
     MessageFlow,
     PartitionSpan,
-    describe_fold,
     final_statuses,
     message_flow,
     partition_spans,
     wrap_partition_labels,
 )
+from conclave.command.reports.folding import describe_fold
 from conclave.command.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
@@ -26,10 +27,19 @@ from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import describe_loop, format_content, format_step, printable, short_node_name
+from conclave.semantics.traces.trace_text import (
+    describe_loop,
+    format_content,
+    format_step,
+    join_with_and,
+    printable,
+    short_node_name,
+)
 
 _MIN_LANE_WIDTH = 7
-_MAX_LANE_WIDTH = 30
+_USUAL_LANE_WIDTH = 30
+_ARROW_COLUMNS = 6
+"""What an arrow takes beside its label."""
 _PARTITION_HEADING = "cut off"
 _ICONS = {"star": "★ ", "down": "✗ ", "": ""}
 
@@ -41,11 +51,11 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
 
     flow = message_flow(trace)
     gutter = len(str(len(trace))) + 4
-    partitions = wrap_partition_labels(partition_spans(trace), _MAX_LANE_WIDTH)
+    partitions = wrap_partition_labels(partition_spans(trace), _USUAL_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
     if partitions:
         side_width = max(side_width, len(_PARTITION_HEADING))
-    lane_width = min((width - gutter - side_width) // len(flow.lanes), _MAX_LANE_WIDTH)
+    lane_width = min((width - gutter - side_width) // len(flow.lanes), _useful_lane_width(flow))
 
     # The header can break a name between its words, but not within one.
     names = flow.lane_names
@@ -53,7 +63,24 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
         return trace_text(trace, width, folded)
 
     diagram = _TextDiagram(flow, gutter, lane_width, partitions)
-    return "\n".join([*("".join(line).rstrip() for line in diagram.lines(folded)), *diagram.epilogue()])
+    epilogue = (line for text in diagram.epilogue() for line in textwrap.wrap(text, width, subsequent_indent="    "))
+    return "\n".join([*("".join(line).rstrip() for line in diagram.lines(folded)), *epilogue])
+
+
+def _useful_lane_width(flow: MessageFlow) -> int:
+    """Lanes are wider than usual if a message would not fit on its arrow, and so take a second line."""
+    width = _USUAL_LANE_WIDTH
+    for arrow in flow.arrows:
+        distance = abs(flow.lane(arrow.message.target) - flow.lane(arrow.message.source))
+        if distance and arrow.end is not None:
+            needed = cell_len(_message_label(flow.trace, arrow)) + _ARROW_COLUMNS
+            width = max(width, math.ceil(needed / distance))
+    return width
+
+
+def _message_label(trace: Trace, arrow: Arrow) -> str:
+    text = format_content(trace.model, arrow.message)
+    return text if arrow.end in (arrow.sent, arrow.sent + 1) else f"({arrow.sent}) {text}"
 
 
 class _TextDiagram:
@@ -83,9 +110,9 @@ class _TextDiagram:
                 continue
             if step.number not in folded:
                 yield from self._step_lines(step)
-            elif stretch := describe_fold(trace, step.number, folded):
+            elif stretch := describe_fold(trace, step.number, folded, self.flow.axis):
                 line = self._with_gutter(self._blank_line(step.number), step)
-                self._put(line, self.gutter - 3, f"⋮ {stretch}")
+                self._put(line, self.gutter - 3, _truncate(f"⋮ {stretch} ", self.width - self.gutter + 3))
                 yield line
 
         yield self._blank_line(len(trace.states) - 1)
@@ -102,13 +129,16 @@ class _TextDiagram:
         if trace.fault is not None:
             yield printable(f"model error: {trace.fault}")
 
-        in_transit = [arrow for arrow in self.flow.arrows if arrow.outcome is MessageOutcome.UNDERWAY]
+        in_transit: dict[str, list[int]] = {}
+        for arrow in self.flow.arrows:
+            if arrow.outcome is MessageOutcome.UNDERWAY:
+                message = arrow.message
+                ends = " → ".join(short_node_name(self.model, end) for end in (message.source, message.target))
+                in_transit.setdefault(f"{ends}: {format_content(self.model, message)}", []).append(arrow.sent)
         if in_transit:
             yield "still in transit:"
-        for arrow in in_transit:
-            message = arrow.message
-            ends = f"{short_node_name(self.model, message.source)} → {short_node_name(self.model, message.target)}"
-            yield f"  {ends}: {format_content(self.model, message)} (sent in step {arrow.sent})"
+        for text, steps in in_transit.items():
+            yield f"  {text} (sent in {'steps' if steps[1:] else 'step'} {join_with_and(steps)})"
 
         yield from textwrap.wrap(trace.remark, self.width)
 
@@ -195,7 +225,7 @@ class _TextDiagram:
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
 
-        overflow = [(a, self._put_arrow(line, a, step, box)) for a in ended]
+        overflow = [(a, self._put_arrow(line, a, box)) for a in ended]
         covered = self._put_stars(line, lane_stars(self.flow, step))
         yield self._with_gutter(line, step, is_first=True)
         if covered:
@@ -219,7 +249,7 @@ class _TextDiagram:
 
     def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
         line = self._blank_line(number)
-        overflow = self._put_arrow(line, arrow, step)
+        overflow = self._put_arrow(line, arrow)
         yield self._with_gutter(line, step)
         yield from self._overflow_line(arrow, overflow, step, number)
 
@@ -239,23 +269,21 @@ class _TextDiagram:
             return f" {icon}{global_text(self.flow, step, self.width - self.gutter - 3)} "
 
         text = f" {icon}{box_text(step, self.width)} "
-        is_crowded = any(self._label_space(arrow, text) < cell_len(self._message_label(arrow, step)) for arrow in ended)
+        is_crowded = any(
+            self._label_space(arrow, text) < cell_len(_message_label(self.flow.trace, arrow)) for arrow in ended
+        )
         return f" {icon or '● '}" if is_crowded else text
-
-    def _message_label(self, arrow: Arrow, step: TraceStep) -> str:
-        text = format_content(self.model, arrow.message)
-        return text if arrow.sent in (step.number, step.number - 1) else f"({arrow.sent}) {text}"
 
     def _label_space(self, arrow: Arrow, box: str) -> int:
         """Return the number of columns available for the label of an arrow that ends at ``box``."""
         distance = abs(self.flow.lane(arrow.message.target) - self.flow.lane(arrow.message.source)) * self.lane_width
         return distance - cell_len(box) // 2 - 7
 
-    def _put_arrow(self, line: list[str], arrow: Arrow, step: TraceStep, box: tuple[int, int] | None = None) -> str:
+    def _put_arrow(self, line: list[str], arrow: Arrow, box: tuple[int, int] | None = None) -> str:
         """Draw a message to its lane or box, stopping short if it is lost. Return the label if it did not fit."""
         source = self.flow.lane(arrow.message.source)
         target = self.flow.lane(arrow.message.target)
-        text = self._message_label(arrow, step)
+        text = _message_label(self.flow.trace, arrow)
         is_lost = arrow.outcome is not MessageOutcome.RECEIVED
 
         if source == target:

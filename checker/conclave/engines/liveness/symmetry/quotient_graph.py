@@ -96,7 +96,7 @@ class QuotientGraph(RunGraph):
 
         checker = self.checker(valuation)
         lasso = checker.counterexample(self.weaken(formula))
-        vacuous = find_vacuity(formula, lambda part: checker.holds(self.weaken(part))) if lasso is None else None
+        vacuous = find_vacuity(formula, checker.holds, self.weaken) if lasso is None else None
         return TemporalResult(lasso is None, lasso, vacuous=vacuous)
 
     def checker(self, valuation: Valuation, fairness: FairnessGroups | None = None) -> TemporalChecker:

@@ -1,0 +1,129 @@
+"""Formats the lines of the verdicts, and the warnings. Their limits and assumptions are left to ``show_scope.py``."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from conclave.base.numerals import plural
+from conclave.command.terminal import colorize, reworded, wrap_text
+from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.election_properties import (
+    MAIN_PROPERTIES,
+    election_property_names,
+    normalize_property_name,
+)
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.model_properties import state_properties
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import format_length, printable
+
+_PLACES = {Outcome.MODEL_ERROR: -1, Outcome.VIOLATED: 1, Outcome.UNKNOWN: 2, Outcome.HOLDS: 3}
+"""Where the line of a minor property goes. The others have the place 0."""
+_MAX_REASON = 200
+"""A longer reason for an unknown goes below the verdicts, as does one that several share."""
+
+
+def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = False) -> str:
+    """Format the verdicts. ``asked``: the properties that the user has named. ``verbose``: fold none."""
+    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
+    minor = {NO_MODEL_ERROR.name, *election_property_names(type(result.model))}
+    minor -= {*MAIN_PROPERTIES, *map(normalize_property_name, asked)}
+    verdicts = sorted(result.verdicts, key=lambda v: _PLACES[v.outcome] if v.property in minor else 0)
+    folded = {v.property: v for v in verdicts if v.property in minor and v.outcome is Outcome.HOLDS}
+    if verbose or len(folded) == 1:
+        folded = {}
+
+    unknown: dict[str, list[str]] = {}
+    for verdict in verdicts:
+        if verdict.outcome is Outcome.UNKNOWN:
+            unknown.setdefault(verdict.reason, []).append(verdict.property)
+    below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
+
+    # That the model is empty comes first, since it makes the verdicts meaningless.
+    lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
+    for verdict in verdicts:
+        if verdict.property in folded:
+            continue
+        status = colorize(verdict.outcome.value, verdict.outcome)
+        if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
+            status += _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict)
+        if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
+            status = status.replace(" (see is_rightful)", "")
+        lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
+    for name in result.unchecked:
+        status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
+        lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
+    if folded:
+        lines.append(_folded_line(folded.values()))
+    lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
+
+    for reason, names in below.items():
+        subjects = f" ({', '.join(names)})" if len(below) > 1 else ""
+        lines += ["", wrap_text(reworded(reason), f"unknown{subjects}: ")]
+    return "\n".join(lines)
+
+
+def summary_line(result: Run) -> str:
+    """Name the properties that do not hold, and count the others."""
+    parts = []
+    for outcome in (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN):
+        names = [verdict.property for verdict in result.verdicts if verdict.outcome is outcome]
+        if outcome is Outcome.UNKNOWN:
+            names += result.unchecked
+        if names:
+            parts.append(f"{mark(outcome)} {', '.join(names)}")
+    if holding := sum(verdict.outcome is Outcome.HOLDS for verdict in result.verdicts):
+        parts.append(f"{mark(Outcome.HOLDS)} {plural(holding, 'check')}")
+    return wrap_text("  ".join(parts))
+
+
+def warning_text(warning: ModelWarning, indent: int = 2) -> str:
+    place = f"{warning.position}: " if warning.position else ""
+    start = f"{' ' * indent}{colorize('warning', Outcome.UNKNOWN)}: "
+    lines = [wrap_text(printable(place + warning.problem), start, indent + 4)]
+    if warning.remedy:
+        lines.append(wrap_text(printable(warning.remedy), " " * (indent + 4), indent + 4))
+    return "\n".join(lines)
+
+
+def mark(outcome: Outcome) -> str:
+    return colorize(outcome.sign, outcome)
+
+
+def _folded_line(folded: Collection[Verdict]) -> str:
+    text = f"{len(folded)} further checks"
+    if vacuous := [verdict.property for verdict in folded if verdict.vacuous]:
+        text += f" (vacuous: {', '.join(vacuous)})"
+    return wrap_text(text, f"  {mark(Outcome.HOLDS)} ", 4)
+
+
+def _proof_text(proof: Verdict, verbose: bool) -> str:
+    """Return the words after "holds"."""
+    text = " with probability 1" if proof.is_almost_sure else ""
+    if proof.reason and (verbose or not proof.is_beside_explorer):
+        text += f": {reworded(proof.reason)}"
+    if proof.vacuous:
+        text += f", but vacuously: {proof.vacuous}"
+    if proof.failover is not None:
+        text += f"; longest time without a leader: {proof.failover}"
+    return text
+
+
+def _finding_text(verdict: Verdict) -> str:
+    """Return the words after the outcome of a verdict that is no proof."""
+    trace = verdict.trace
+    nodes = f" for n={trace.model.parameters['n']}" if verdict.engine == EVERY_N and trace is not None else ""
+    if trace is not None and verdict.has_witness:
+        return f"{nodes}: reached in {format_length(trace) if len(trace) else 'an initial state'}"
+    if trace is not None and verdict.outcome is Outcome.VIOLATED:
+        return nodes + (f" in {format_length(trace)}" if len(trace) else _empty_trace_text(verdict))
+    return f"{nodes}: {reworded(verdict.reason)}" if verdict.reason else nodes
+
+
+def _empty_trace_text(verdict: Verdict) -> str:
+    """Describe a violation with an empty trace: a bad initial state, or a goal that is unreachable from it."""
+    assert verdict.trace is not None
+    if any(prop.name == verdict.property for prop in state_properties(verdict.trace.model)):
+        return " in an initial state"
+    return f": {verdict.reason[:1].lower()}{verdict.reason[1:].partition(': ')[0].removesuffix('.')}"
