@@ -33,7 +33,7 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
         if _rests_on_timing(verdict):
             yield from timing_assumptions(model, covered.get(verdict.property, budget), verdict.property in linear)
 
-    return replace(result, notes=(*result.notes, *_notes_on_first_budget(result))).with_assumptions(assumptions_of)
+    return replace(result, notes=(*result.notes, *notes_on_first_budget(result))).with_assumptions(assumptions_of)
 
 
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
@@ -92,7 +92,7 @@ def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
 
 
-def _notes_on_first_budget(result: Run) -> Iterator[str]:
+def notes_on_first_budget(result: Run) -> Iterator[str]:
     """Name the timing of the results that are no verdicts, and that no search with more early timeouts revises."""
     model = result.model
     if has_unstated_budget(model):
