@@ -11,7 +11,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, check, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.adapters.simulate import engine as simulate
+from conclave.checking.adapters.simulate import simulation
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State
@@ -200,7 +200,7 @@ class ScriptedDeadline(Deadline):
 
 def simulated_for(hours: int, model: AnyModel, monkeypatch: pytest.MonkeyPatch, **options: Any) -> Run:
     """The result of random runs during which an hour passes before each run and at each pause in a run."""
-    monkeypatch.setattr(simulate, "REPORT_SECONDS", 0)
+    monkeypatch.setattr(simulation, "REPORT_SECONDS", 0)
     deadline = ScriptedDeadline(hours * HOUR)
     request = Request(model, "model", (), MEMORY, deadline, on_progress=deadline.advance, options=options)
     run = run_engine(request, "simulate")
@@ -210,7 +210,7 @@ def simulated_for(hours: int, model: AnyModel, monkeypatch: pytest.MonkeyPatch, 
 
 
 def test_runs_go_on_until_the_time_is_up(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(simulate, "DEFAULT_RUNS", 10)
+    monkeypatch.setattr(simulation, "DEFAULT_RUNS", 10)
     run = simulated_for(30, ChangRoberts(n=3), monkeypatch, runs=None)
     assert run.verdict("uniqueness").reason == "no violation in 31 random runs of up to 200 steps"
 

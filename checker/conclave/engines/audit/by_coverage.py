@@ -8,7 +8,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
-from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
@@ -47,6 +46,8 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
             if not has_time() or exploration.is_out_of_time:
                 break
     else:
+        from conclave.engines.audit.random_runs import RandomRunAudit
+
         RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
 
     # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.

@@ -19,7 +19,6 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfT
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
-from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
 from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.asking.log import new_entry, record
 from conclave.checking.engine import engines
@@ -31,7 +30,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.merging import merge
 from conclave.semantics.results.verdict import (
     ALL_DECIDED,
     SEARCH_ON,
@@ -381,6 +379,9 @@ class Portfolio:
             self._request.on_progress(replace(progress, violated=violated))
 
     def _merged(self, searched: Run) -> Run:
+        from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
+        from conclave.semantics.results.merging import merge
+
         self._replay_answers()
         result = merge(self._without_refuted_spreads(searched), self._verdicts)
         others = {verdict.property for verdict in result.verdicts if verdict.is_beside_explorer}
