@@ -20,7 +20,6 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any
 
-from conclave.base.dataclass_bytecode import cache_dataclass_bytecode
 from conclave.base.deadline import handle_sigterm
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
@@ -124,7 +123,6 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
     prepare_streams()
     handle_sigterm()
-    cache_dataclass_bytecode()
 
     started = time.perf_counter() - time.process_time()  # Python's own start has kept a core busy
     status = _run(sys.argv[1:], started, _ignore_interrupts)
