@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -167,3 +168,9 @@ def test_comparisons_are_part_of_a_check(capsys: pytest.CaptureFixture[str]) -> 
     assert [(entry["left"]["value"], entry["right"]["value"], entry["found"]) for entry in compared] == [
         (9, 16, "less")
     ]
+
+
+def test_a_run_that_ends_without_a_leader_is_shown_as_termination(capsys: pytest.CaptureFixture[str]) -> None:
+    """The same run violates four other properties."""
+    assert main(["run", "chang-roberts", "n=2", "crashes=1"]) == 1
+    assert re.findall("^(.*): violated$", capsys.readouterr().out, re.M) == ["termination"]

@@ -32,6 +32,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.as_json import verdict_as_dict
     from conclave.command.show import violations_text
     from conclave.command.show_verdicts import mark
+    from conclave.command.terminal import wrap_text
     from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
     from conclave.semantics.results.verdict import Outcome, Run
 
@@ -62,5 +63,6 @@ def run(args: argparse.Namespace) -> int:
     else:
         parameters = [f"{key}={text}" for key, text in result.parameters.items()]
         search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property])
-        print(f"{result.title}\n\n{saved.property}: {answer}\n  {replayed.reason}\n\nto check all runs: {search}")
+        reason = wrap_text(replayed.reason, "  ")
+        print(f"{result.title}\n\n{saved.property}: {answer}\n{reason}\n\nto check all runs: {search}")
     return EXIT_FAILED if found or replayed.is_unknown else EXIT_OK

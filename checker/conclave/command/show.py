@@ -119,7 +119,7 @@ def _failover_text(result: Run, everything: bool) -> str:
     failover = result.failover
     if failover is None or failover.trace is None or not (everything or failover.time is None):
         return ""
-    run = _format_trace(result.verdict("recovery"), failover.trace, everything=False, diagram=True)
+    run = _format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
     return f"the longest time without a leader: {failover}{PARAGRAPH}{run}"
 
 

@@ -48,13 +48,13 @@ class _Table:
         loop_entry = self._timeline.loop_entry
         for row in self._timeline.rows():
             if isinstance(row, Fold):
-                yield f"{'⋮':>{self._widths[0]}}{_GAP}{row.text}"
+                yield from self._wrapped(f"⋮{_GAP}{row.text}", self._widths[0] - 1, self._widths[0] + len(_GAP))
                 continue
             if row is loop_entry:
                 yield LOOP_HEADING
             yield from self._entry_lines(row)
         if self._timeline.ending:
-            yield self._timeline.ending
+            yield from self._wrapped(self._timeline.ending, 0, 2)
 
     def _entry_lines(self, entry: Entry) -> Iterator[str]:
         start = self._start(entry)

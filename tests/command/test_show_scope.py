@@ -1,0 +1,159 @@
+"""No limit or assumption of any verdict is lost, each stands once, and what was lifted is absent."""
+
+import re
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave import (
+    Counter,
+    Election,
+    Map,
+    Optional,
+    Record,
+    Var,
+    check,
+    eventually,
+    rule,
+    step,
+    temporal,
+    timeout,
+    when,
+    within,
+)
+from conclave.command.show_scope import notes_text, scope_text
+from conclave.command.show_verdicts import verdicts_text
+from conclave.command.terminal import wrap_text
+from conclave.language.data.counters import counter_types
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.scope_text import Extent, Method, Setting
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+MAJOR = ["uniqueness", "termination", "recovery", "mine"]
+MINOR = ["no model error", "validity", "agreement", "no dead end"]
+BOUNDS = {LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK}
+ERRORS = {LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS}
+
+# Each value has a token in angle brackets, by which the output is searched.
+LIMITS = [Limit(kind, f"<{kind.name}>") for kind in LimitKind if kind is not LimitKind.TIMING]
+ASSUMPTIONS = [
+    Assumption(kind, **{form: f"<{kind.name}-{form}>"}) for kind in AssumptionKind for form in ("text", "condition")
+]
+
+
+class Knocking(Election):
+    """Node 0 leads. The others knock until the bound stops them."""
+
+    leads = Var(bool)
+    serial = Var(int)
+
+    @rule
+    def lead(self):
+        when(not self.leads)
+        self.leads = True
+
+    @timeout(i=Election.Node, random=True)
+    def knock(self, i):
+        when(i > 0)
+        within(self.serial < 3)
+        self.serial += 1
+
+    def is_leader(self, i):
+        return i == 0 and self.leads
+
+    @temporal
+    def served(self):
+        return eventually(step("lead"))
+
+
+MODEL = Knocking()
+
+
+@st.composite
+def results(draw):
+    verdicts = []
+    for name in draw(st.lists(st.sampled_from(MAJOR + MINOR), min_size=1, unique=True)):
+        limits = draw(st.lists(st.sampled_from(LIMITS), max_size=2, unique=True))
+        setting = Setting(faults=draw(st.sampled_from([("<crash>",), ("<crash>", "<loss>")])))
+        extent = Extent(Method.EXHAUSTIVE, limits=tuple(limits), setting=setting)
+        verdict = Verdict(name, Outcome.HOLDS, "", "explorer", extent=extent)
+        unknown = replace(verdict, outcome=Outcome.UNKNOWN, reason="out of time")
+        variants = [verdict, replace(verdict, vacuous="idle"), replace(verdict, is_proved_beyond=True), unknown]
+        verdicts.append(draw(st.sampled_from(variants)))
+    pool = draw(st.lists(st.sampled_from(ASSUMPTIONS), min_size=1, max_size=4))
+    return Run(MODEL, "m", {}, tuple(verdicts)).with_assumptions(lambda _: draw(st.lists(st.sampled_from(pool))))
+
+
+def tokens_of(verdict, result):
+    lifted = set(BOUNDS) if verdict.is_proved_beyond else set()
+    for other in result.verdicts:
+        if other.property == "no model error" and other.is_proof and verdict.is_proof:
+            is_as_wide = all(limit in verdict.limits and limit.kind not in ERRORS for limit in other.limits)
+            if is_as_wide and other.extent.setting == verdict.extent.setting:
+                lifted |= ERRORS
+    limits = [limit.text for limit in verdict.limits if limit in LIMITS and limit.kind not in lifted]
+    return {*limits, *verdict.extent.setting.faults, *(one.text or one.condition for one in verdict.assumptions)}
+
+
+@settings(max_examples=150)
+@given(results(), st.sampled_from([40, 80, 120]), st.booleans())
+def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
+    with patch("conclave.command.terminal.PIPED_WIDTH", width):
+        text = "\n".join(part(result, verbose=verbose) for part in (verdicts_text, scope_text, notes_text))
+    assert max(map(len, text.splitlines())) <= width
+
+    tokens = {verdict.property: tokens_of(verdict, result) for verdict in result.verdicts}
+    assert sorted(re.findall("<.*?>", text)) == sorted(set().union(*tokens.values()))
+
+    proofs = {verdict.property for verdict in result.verdicts if verdict.is_proof}
+    for token in set().union(*(tokens[name] for name in proofs)):
+        (line,) = (line for line in re.sub(r"\n {11}", " ", text).splitlines() if token in line)
+        named = {name for name in proofs if name in line}
+        meant = proofs - named if "(all but " in line else named or proofs
+        assert meant == {name for name in proofs if token in tokens[name]}
+
+
+@settings(max_examples=50)
+@given(results(), st.sets(st.sampled_from(MINOR), max_size=1))
+def test_only_minor_properties_that_hold_are_folded(result, asked):
+    text = verdicts_text(result, [name.replace(" ", "_") for name in asked])
+    listed = re.findall(r"^  [✓?] (\D+?)  ", text, re.M)
+    assert len(listed) + sum(map(int, re.findall(r"(\d) further", text))) == len(result.verdicts)
+    assert "further" not in verdicts_text(result, verbose=True)
+    for verdict in result.verdicts:
+        name = verdict.property
+        assert name in listed or (name in MINOR and name not in asked and verdict.is_proof)
+        assert bool(verdict.vacuous) == any(name in line and "vacuous" in line for line in text.splitlines())
+
+
+def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():
+    result = check(Knocking, properties=["termination", "served"])
+    assert result.holds and not any(verdict.vacuous for verdict in result.verdicts)
+    text = f"{scope_text(result)}\n{notes_text(result)}"
+    assert "up to the horizon: serial < 3 (no model error)" in text
+    assert "any number of early timeouts" in text and "at most 1 early" not in text
+
+
+Epoch = Counter()
+
+
+@pytest.mark.parametrize("declare", [Var, lambda of: Map(Election.Node, Optional(of)), lambda of: Var(Record(x=of))])
+@pytest.mark.parametrize("name", ["Epoch", "ballot"])
+def test_a_counter_has_a_name_of_the_user(declare, name):
+    class Counting(Knocking):
+        ballot = declare(Epoch if name == "Epoch" else Counter())
+
+    (counter,) = counter_types(Counting())
+    assert str(counter) == name
+    assert counter.name.startswith("Counter at "), "suites have stored this"
+
+
+@pytest.mark.parametrize("whole", ["1 204 331", "2.5 s", "conclave run bully n=3 --property 'no dead end'"])
+def test_wrapping_keeps_numbers_and_commands_whole(whole):
+    for words in range(45, 65):
+        text = f"{'a ' * words}see: {whole}"
+        assert whole in wrap_text(text) and wrap_text(text).split() == text.split()
