@@ -19,12 +19,12 @@ from conclave.command.reports.output import output_formats
 from conclave.command.terminal import colorize, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
-from conclave.regression.faults.rows import caveat_of
 from conclave.regression.suites.check_suites import SuiteOptions
 from conclave.regression.suites.engine_keys import OPTIONS
 from conclave.regression.suites.grid import Cell, Grid
 from conclave.regression.suites.result_cache import check_changed
 from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome
 
@@ -117,9 +117,14 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
 
 def _limits(cell: Cell) -> Iterator[str]:
     assert cell.run is not None
-    if caveat := caveat_of(cell.run.verdicts):
-        yield f"✓ holds{caveat}"
-    yield from (f"✓ assumed: {line}" for line in cell.run.assumptions)
+    verdicts = cell.run.verdicts
+    for proof in (verdict for verdict in verdicts if verdict.is_proof):
+        yield from (f"✓ covered: {phrase}" for phrase in describe_limits(proof, verdicts))
+        yield from (f"✓ assumed: {one.phrase}" for one in proof.assumptions if one.phrase)
+        if proof.is_almost_sure:
+            yield f"✓ {proof.property}: with probability 1"
+    if vacuous := [verdict.property for verdict in verdicts if verdict.vacuous]:
+        yield f"✓ vacuous: {', '.join(vacuous)}"
 
 
 def _warnings(cell: Cell) -> list[str]:

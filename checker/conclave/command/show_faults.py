@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.command.progress import StatusLine
-from conclave.command.show_scope import join_lines, named_lines, phrases_by_subject
+from conclave.command.show_scope import join_lines, joined, named_lines, phrases_by_subject
 from conclave.command.show_verdicts import mark, warning_text
 from conclave.command.terminal import colorize, labeled, reworded, terminal_width, wrap_text
 from conclave.regression.faults.rows import FaultRow, FaultTable
@@ -62,7 +61,9 @@ class FaultDisplay:
         names = self._columns(row.fault, row.switch_text, str(row.outage or ""))
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
         caveat = f"; {', '.join(vacuous)} only vacuously" if vacuous else ""  # the limits follow the table
-        result = printable(reworded(replace(row, caveat=caveat).result_text))
+        result = printable(reworded(row.describe(caveat)))
+        if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
+            result += f" (checked: {printable(row.checked_text)})"
 
         # The lines are wrapped before they get colors, whose codes take no room.
         if self._has_columns():
@@ -100,15 +101,18 @@ class FaultDisplay:
 
 def _limits(table: FaultTable) -> Iterator[str]:
     """State each limit once, for the rows that say that something holds."""
-    rows = [
-        row
-        for row in table.rows
-        if row.outcome is Outcome.HOLDS or (row.holding and (row.undecided or not row.violations))
-    ]
-    blocks: dict[str, dict[str, Sequence[str]]] = {
-        "covered": {row.fault: row.covered for row in rows},
-        "assumed": {row.fault: row.assumed for row in rows},
-        "vacuous": {row.fault: [", ".join(n for n in row.vacuous if n not in MAIN_PROPERTIES)] for row in rows},
-    }
-    for label, by_row in blocks.items():
+    rows = list(filter(_claims_something, table.rows))
+    covered = {row.fault: row.covered for row in rows}
+    # An unfinished row may not have got to naming its assumptions, so it is no exception to those of the others.
+    assumed = {row.fault: row.assumed for row in rows if row.assumed or not row.undecided}
+    for label, by_row in (("covered", covered), ("assumed", assumed)):
         yield labeled(label, *map(printable, named_lines(phrases_by_subject(by_row), list(by_row))))
+
+    vacuous = {row.fault: [name for name in row.vacuous if name not in MAIN_PROPERTIES] for row in rows}
+    yield labeled("vacuous", *map(printable, named_lines(joined(phrases_by_subject(vacuous)), list(vacuous))))
+
+
+def _claims_something(row: FaultRow) -> bool:
+    if row.violations and not row.undecided:
+        return False
+    return row.outcome is Outcome.HOLDS or bool(row.holding)

@@ -32,7 +32,7 @@ def scope_text(result: Run, verbose: bool = False) -> str:
         runs = _phrases(verdicts, lambda verdict: _runs(verdict, result, verbose), stated)
         limits = _phrases(verdicts, lambda verdict: describe_limits(verdict, result.verdicts), stated)
         names = [verdict.property for verdict in (result.verdicts if stated else verdicts)]
-        lines = [*named_lines(_joined(runs), names), *named_lines(limits, names)]
+        lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
         if lines and not stated and (effort := _effort(result, verdicts)):
             lines[0] += f" ({effort})"
         stated |= {*runs, *limits}
@@ -78,7 +78,7 @@ def _phrases(verdicts: Sequence[Verdict], phrases_of: Callable[[Verdict], Iterab
     return {phrase: names for phrase, names in phrases.items() if phrase not in stated}
 
 
-def _joined(phrases: Phrases) -> Phrases:
+def joined(phrases: Phrases) -> Phrases:
     """Put the phrases that are about the same properties on one line."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for phrase, names in phrases.items():
@@ -107,7 +107,7 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
 
 def _assumptions(verdict: Verdict) -> Iterator[str]:
     for one in verdict.assumptions:
-        yield one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.text or one.condition
+        yield one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.phrase
 
 
 def _assumed(result: Run, proofs: Sequence[Verdict]) -> str:

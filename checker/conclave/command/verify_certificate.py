@@ -36,5 +36,5 @@ def run(args: argparse.Namespace) -> int:
     origin, result = check_certificate(Path(args.file), args.model, args.seconds, args.solver)
     print(" ".join([origin.model, *origin.parameters]) + f": {origin.property}")
     status = "✓ accepted" if result.accepted else "✗ refused"
-    print(f"  {status}: {result.reason}")
+    print(wrap_text(result.reason, f"  {status}: ", 4))
     return EXIT_OK if result.accepted else EXIT_FAILED

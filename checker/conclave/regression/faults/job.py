@@ -289,7 +289,7 @@ class RowCheck:
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
             caveat=caveat,
             covered=tuple(dict.fromkeys(covered)),
-            assumed=tuple(dict.fromkeys(one.text or one.condition for proof in proofs for one in proof.assumptions)),
+            assumed=tuple(dict.fromkeys(one.phrase for proof in proofs for one in proof.assumptions)),
             vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
             limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
             reason=reasons[0] if reasons else "",

@@ -173,11 +173,16 @@ class FaultRow:
     @property
     def result_text(self) -> str:
         """The result in words: "uniqueness violated in 7 steps, agreement in 9 steps"."""
+        text = self.describe(self.caveat)
+        return f"{text} (checked: {self.checked_text})" if self.outcome is Outcome.HOLDS else text
+
+    def describe(self, caveat: str) -> str:
+        """Return the result in words, with this ``caveat`` after "holds"."""
         if self.outcome is Outcome.HOLDS:
             unused = f"; never enabled: {', '.join(self.never_enabled)}" if self.never_enabled else ""
             idle = f"; no effect on the model: {self.why_idle}" if self.why_idle else ""
-            return f"holds{self.caveat}{unused}{idle} (checked: {self.checked_text})"
-        holding = f"{_listed(self.holding)} {'holds' if len(self.holding) == 1 else 'hold'}{self.caveat}"
+            return f"holds{caveat}{unused}{idle}"
+        holding = f"{_listed(self.holding)} {'holds' if len(self.holding) == 1 else 'hold'}{caveat}"
         if self.holding and not self.violations:
             return f"{holding}; {_listed(self.undecided) or 'the rest'} {self.outcome.value}: {self.reason}"
         if not self.violations:

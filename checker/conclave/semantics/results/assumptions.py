@@ -46,7 +46,7 @@ class Assumption:
     subject: what it is about, such as a rule. It has no ": ", and no line number, which any edit would change.
     covered: for an assumption of degree, a number that is larger if more runs are checked. None is above all numbers.
     text: a line after "assumed:". Assumptions with the same text share a line.
-    condition: words for the verdict's own line, after "holds in runs with".
+    condition: words for reports that have one line for a verdict, after "holds in runs with".
     """
 
     kind: AssumptionKind | LimitKind
@@ -58,6 +58,11 @@ class Assumption:
     @property
     def name(self) -> str:
         return f"{self.kind.value} {self.subject}".rstrip()
+
+    @property
+    def phrase(self) -> str:
+        """What a list of assumptions says of it. It is empty for a bound that the user has chosen."""
+        return self.text or self.condition
 
     @property
     def stored(self) -> str:
