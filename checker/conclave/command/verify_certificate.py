@@ -4,6 +4,7 @@ import argparse
 from pathlib import Path
 
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
+from conclave.command.terminal import wrap_text
 
 
 def add_to(commands: Subcommands) -> None:
