@@ -100,12 +100,11 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
         return verdict
 
     fault, valuation = _with_faults(runs, formula, valuation)
-    checker = runs.checker(valuation)
 
     leaves = Eventually(fault | TO_SINK)
-    if not checker.holds(leaves) or check_growing(runs, runs.graph_for(formula), leaves, valuation):
+    if not runs.checker(valuation).holds(leaves) or check_growing(runs, runs.graph_for(formula), leaves, valuation):
         return verdict
-    lasso = checker.counterexample(before_horizon(formula) | before_horizon(Eventually(fault)))
+    lasso = runs.cut_counterexample(before_horizon(formula) | before_horizon(Eventually(fault)), valuation)
     if lasso is None:
         return verdict
 
@@ -125,13 +124,12 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
     if is_ctl(formula) or not ends_at_last_tick(verdict):
         return verdict
     fault, valuation = _with_faults(runs, formula, valuation)
-    checker = runs.checker(valuation)
 
     for goal in _lasting_goals(formula):
         flaps: Formula = Eventually(TO_SINK)
         for state in (~goal, goal, ~goal, goal):  # from the last to the first
             flaps = state & Eventually(flaps)
-        lasso = checker.counterexample(~Eventually(Always(~fault) & flaps))
+        lasso = runs.cut_counterexample(~Eventually(Always(~fault) & flaps), valuation)
         if lasso is not None:
             initial, steps, _ = runs.lasso(lasso)
             reason = "what has to last is lost again and again without a further fault, up to the last tick"
@@ -156,8 +154,7 @@ def downgrade_if_doomed(
         return verdict
 
     valuation = replace(valuation, atoms={**valuation.atoms, _IN_DOUBT.name: in_doubt})
-    checker = runs.checker(valuation)
-    lasso = checker.counterexample(before_horizon(formula) | ~Eventually(_IN_DOUBT & Always(~fault)))
+    lasso = runs.cut_counterexample(before_horizon(formula) | ~Eventually(_IN_DOUBT & Always(~fault)), valuation)
     if lasso is None:
         return verdict
 

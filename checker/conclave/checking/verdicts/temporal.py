@@ -148,10 +148,6 @@ def _decide_almost_surely(
     """
     if not needs_trap(prop, _replay_result(runs, formula, violation)):
         return violation, None
-    if runs.exploration.is_reduced:
-        from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
-
-        raise NeedsFullGraph
 
     from conclave.engines.probability.almost_sure import TrapSearch
 

@@ -113,6 +113,7 @@ class RunGraph:
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
             messages = weigh_transitions(exploration, codes, raw.offsets)
 
+        self._split_queues = () if messages is None else tuple(heads)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
         self.graph = Graph.from_arrays(raw.offsets, raw.targets, self.labels.of_transitions, raw.initial)
 
@@ -296,10 +297,19 @@ class RunGraph:
             rewrite=self.weaken,
         )
 
-    def checker(self, valuation: Valuation, fairness: FairnessGroups | None = None) -> TemporalChecker:
-        """Return a checker of LTL formulas, given a valuation from ``extend_valuation``."""
+    def checker(
+        self, valuation: Valuation, fairness: FairnessGroups | None = None, graph: Graph | None = None
+    ) -> TemporalChecker:
+        """Return a checker of LTL formulas, given a valuation from ``extend_valuation``.
+
+        graph: the graph for LTL with other initial states, or with transitions diverted to a further state.
+        """
         variant = self.graph_for(TRUE)
-        return TemporalChecker(variant.graph, valuation, fairness or variant.fairness, self.free_memory)
+        return TemporalChecker(graph or variant.graph, valuation, fairness or variant.fairness, self.free_memory)
+
+    def cut_counterexample(self, formula: Formula, valuation: Valuation) -> Lasso | None:
+        """Return a counterexample to an LTL formula that only runs into the sink can violate, or None."""
+        return self.checker(valuation).counterexample(formula)
 
     def require_symmetric(self, formula: Formula) -> None:
         """A graph of representatives refuses a formula that tells the nodes apart."""
@@ -444,7 +454,7 @@ def check_growing(
     labels = variant.label + 1
 
     for kinds, fair in runs.weaker_fairness.items():
-        checker = runs.checker(valuation, fair)
+        checker = runs.checker(valuation, fair, graph)
         if not any(_may_grow(runs, checker, part, kinds) for part in conjuncts(runs.weaken(formula))):
             continue
         if runs.exploration.is_reduced:

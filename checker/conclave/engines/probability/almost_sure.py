@@ -4,7 +4,7 @@ The scheduler knows the whole past, but not the outcome of the next random choic
 an end component, and takes all of its branches infinitely often. So the formula fails with a probability above 0 if
 and only if a *trap* is reachable: a fair end component on which it is false. The values of the probabilities do not
 matter. A step that a bound cuts off leaves every end component, so the horizon may break a trap: ``cut_lasso`` looks
-for what is left of one.
+for what is left of one. A graph of representatives can show only that there is no trap.
 """
 
 from dataclasses import replace
@@ -23,6 +23,8 @@ from conclave.engines.liveness.graph.stuttering import StutteringGraph
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.shapes import conjunction
 from conclave.engines.liveness.run_graph import RunGraph, check_growing
+from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
+from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.engines.probability.end_components import find_traps, maximal_end_components
 from conclave.engines.probability.mdp import ModelMdp, build_unweighted_mdp
 from conclave.language.formulas.formula import Atom, Eventually, Formula, eventually_always
@@ -44,6 +46,9 @@ class TrapSearch:
         self._formula = formula
         self._valuation = valuation
         self._violation = _violation_of(formula)
+        if isinstance(runs, QuotientGraph):  # renaming must keep the outcomes of one choice together
+            for permutation in runs.renamed.images:
+                runs.renamed.of_groups(runs.labels.choices()[0], permutation)
         self._graph = runs.graph if runs.sink is None else runs.sink.graph
         self._mdp: ModelMdp = build_unweighted_mdp(runs, self._graph)
 
@@ -61,6 +66,10 @@ class TrapSearch:
         mdp = self._mdp
         runs = self._runs
         if not self._components.exist:
+            return np.zeros(mdp.states, np.bool_)
+
+        if isinstance(runs, QuotientGraph):
+            self._rule_out(runs, self._components.stays)
             return np.zeros(mdp.states, np.bool_)
 
         recurring = [self._states(condition)[mdp.sources] for condition in self._violation.recurring]
@@ -103,10 +112,21 @@ class TrapSearch:
             stays = kept
 
         stays &= mdp.all_branches(~is_sink[mdp.targets])
+        if isinstance(runs, QuotientGraph):
+            self._rule_out(runs, stays)
+            return None
         return self._lasso_within(stays, np.unique(mdp.sources[stays])) if stays.any() else None
 
-    def _lasso_within(self, choices: BoolArray, entries: Int64Array) -> Lasso | None:
-        """Return a fair run that violates the formula, and takes only ``choices`` from one of the entries on."""
+    def _rule_out(self, runs: QuotientGraph, choices: BoolArray) -> None:
+        """Raise ``NeedsFullGraph`` if a fair run of these choices violates the formula. Each trap has such a run."""
+        confined, valuation = self._within(choices, np.unique(self._mdp.sources[choices]))
+        formula = self._formula | Eventually(_ESCAPED)
+        holds = runs.checker(valuation, graph=confined.graph).holds(formula)
+        if not holds or check_growing(runs, confined, formula, valuation):
+            raise NeedsFullGraph
+
+    def _within(self, choices: BoolArray, entries: Int64Array) -> tuple[StutteringGraph, Valuation]:
+        """Return the graph of ``_confined``, and its valuation."""
         runs = self._runs
         variant = runs.graph_for(self._formula)
         confined = replace(variant, graph=self._confined(choices, entries))
@@ -114,7 +134,11 @@ class TrapSearch:
         atoms = {name: np.append(values, False) for name, values in extended.atoms.items()}
         atoms[_ESCAPED.name] = np.arange(confined.graph.states) == variant.graph.states
         atoms[_COULD_LEAVE.name] = np.append(variant.extend_states(self._could_leave), False)
-        valuation = Valuation(atoms, extended.steps)
+        return confined, Valuation(atoms, extended.steps)
+
+    def _lasso_within(self, choices: BoolArray, entries: Int64Array) -> Lasso | None:
+        """Return a fair run that violates the formula, and takes only ``choices`` from one of the entries on."""
+        confined, valuation = self._within(choices, entries)
 
         # A loop of ties would hide the cause, so prefer one in which the scheduler passes up a way out.
         formula = self._formula | Eventually(_ESCAPED)

@@ -9,6 +9,7 @@ machine. Each finding is stored as soon as it is known, so that a limit or Ctrl-
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -21,10 +22,12 @@ from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.engines.search.exploration import Exploration, explore
 from conclave.semantics.results.probabilistic_results import Unfinished
-from conclave.semantics.results.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import Cost, Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.random_loops import random_rules_in_loop
 
 if TYPE_CHECKING:
+    from conclave.language.formulas.formula import Formula
+    from conclave.language.properties import TemporalProperty
     from conclave.semantics.results.probabilistic_results import Chances
 
 
@@ -109,12 +112,31 @@ class _GraphAnalysis:
         """Search again if the graph needs states that symmetry has merged, or that other machines hold."""
         if self._exploration.is_reduced:
             # The quotient is smaller, so the full graph is built only for what it leaves open.
-            _decide_on_quotient(self._exploration, self._builder, self._verdicts)
+            self._decide_on_quotient()
             remaining = [prop.name for prop, _ in self._temporal if prop.name not in self._verdicts]
             if remaining:
                 self._search_again(f"all states were searched one by one for {' and '.join(remaining)}")
         elif self._exploration.search.is_remote:
             self._search_again("what runs do was decided on this machine, which searched all states again")
+
+    def _decide_on_quotient(self) -> None:
+        from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
+        from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
+
+        with suppress(NeedsFullGraph, MemoryError):
+            runs = QuotientGraph(self._exploration)
+            with suppress(NeedsFullGraph):  # only the properties with a faulty predicate need all states
+                evaluate_all(runs, self._temporal)
+            audit_atoms(self._exploration)
+            for prop, formula in self._temporal:
+                with suppress(NeedsFullGraph):
+                    self._decide(runs, prop, formula)
+
+    def _decide(self, runs: RunGraph, prop: TemporalProperty, formula: Formula) -> None:
+        verdict = temporal_verdict(runs, prop, formula, self._builder)
+        if verdict.outcome is Outcome.HOLDS and (note := unreached_goal_note(runs, prop, formula)):
+            self._notes.append(note)
+        self._verdicts[prop.name] = verdict
 
     def _search_again(self, note: str) -> None:
         self._exploration = _explore_unreduced(self._exploration)
@@ -134,12 +156,7 @@ class _GraphAnalysis:
 
         for prop, formula in pending:
             try:
-                verdict = temporal_verdict(runs, prop, formula, self._builder)
-                self._verdicts[prop.name] = verdict
-                if verdict.outcome is Outcome.HOLDS:
-                    note = unreached_goal_note(runs, prop, formula)
-                    if note:
-                        self._notes.append(note)
+                self._decide(runs, prop, formula)
             except MemoryError as problem:  # the next formula may need less
                 self._verdicts[prop.name] = self._builder.unknown(prop, _out_of_memory(problem))
 
@@ -184,24 +201,6 @@ def _stop_before_graph(exploration: Exploration, result: Run) -> Stop | None:
     if not stopped and result.interrupted:
         return _stop_reason(exploration)
     return stopped
-
-
-def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdicts: dict[str, Verdict]) -> None:
-    """Add to ``verdicts`` the temporal properties that can be decided on the symmetry-reduced graph."""
-    from conclave.engines.liveness.symmetry.quotient_graph import QuotientGraph
-    from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
-
-    try:
-        runs = QuotientGraph(exploration)
-        for prop, formula in exploration.request.selection.temporal:
-            try:
-                evaluate_all(runs, [(prop, formula)])
-                audit_atoms(exploration)
-                verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
-            except NeedsFullGraph:
-                pass  # the caller decides it on the full graph
-    except (NeedsFullGraph, MemoryError):
-        pass
 
 
 def _explore_unreduced(exploration: Exploration) -> Exploration:

@@ -88,7 +88,7 @@ class Labels:
             self.count = system.labels
 
         self.steps = self.count
-        self._beyond = beyond
+        self.beyond = beyond
         self.count += len(beyond)
 
         firsts = np.array([block.first for block in system.blocks], np.int64)
@@ -109,7 +109,7 @@ class Labels:
         kinds: list[Fairness] = []
         group_of_label: Int32Array = np.full(self.count, -1, np.int32)
 
-        for index, label, message, block in self._entries():
+        for index, label, message, block in self.entries():
             rule = self.system.rules[block.rule]
             if not rule.is_fair:
                 continue
@@ -140,7 +140,7 @@ class Labels:
         numbers: dict[tuple[Any, ...], int] = {}
         rules: list[Rule] = []
         choice_of_label: Int32Array = np.full(self.count, -1, np.int32)
-        for index, label, message, block in self._entries():
+        for index, label, message, block in self.entries():
             choice_of_label[index] = numbers.setdefault(self._choice_key(block, label, message), len(rules))
             if len(numbers) > len(rules):
                 rules.append(self.system.rules[block.rule])
@@ -155,7 +155,7 @@ class Labels:
         faults = np.zeros(self.count, np.bool_)
         actors: NDArray[np.int64] = np.full(self.count, -1, np.int64)
         numbers: dict[Plain, int] = {}
-        for index, _, _, block in self._entries():
+        for index, _, _, block in self.entries():
             rule = self.system.rules[block.rule]
             faults[index] = rule.kind is RuleKind.FAULT
             if rule.is_node_step and rule.actor is not None:
@@ -180,7 +180,7 @@ class Labels:
 
     def _of_rules(self, value_of_rule: Sequence[int], dtype: type) -> NDArray[Any]:
         values: NDArray[Any] = np.zeros(self.count, dtype)
-        for index, _, _, block in self._entries():
+        for index, _, _, block in self.entries():
             values[index] = value_of_rule[block.rule]
         return values
 
@@ -188,20 +188,20 @@ class Labels:
         """Return the mask of the labels that a step name matches. Raise ``UsageError`` for an unknown name."""
         names = parse_step_names(self.system.model, text)
         is_match = np.zeros(self.count, np.bool_)
-        for index, label, _, block in self._entries():
+        for index, label, _, block in self.entries():
             rule = self.system.rules[block.rule].name
             arguments = self._arguments(block, label)
             is_match[index] = any(name.matches(rule, arguments) for name in names)
         return is_match
 
-    def _entries(self) -> Iterator[tuple[int, int, int, LabelBlock]]:
+    def entries(self) -> Iterator[tuple[int, int, int, LabelBlock]]:
         """Yield the array index, system label, message code and block of each label that occurs."""
         blocks = self.system.blocks
         for k, (key, block) in enumerate(zip(self._keys.tolist(), self._block.tolist(), strict=True)):
             label, message = divmod(key, self._span)
             index = k if self.dense else label
             yield index, label, message, blocks[block]
-        for k, (label, message, cut_block) in enumerate(self._beyond, start=self.steps):
+        for k, (label, message, cut_block) in enumerate(self.beyond, start=self.steps):
             yield k, label, message, cut_block
 
     def _arguments(self, block: LabelBlock, label: int) -> tuple[Argument, ...]:

@@ -14,9 +14,9 @@ from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
 from conclave.engines.liveness.graph.shortest_paths import PathTree
-from conclave.engines.liveness.graph.stuttering import StutteringGraph
 from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
 from conclave.engines.liveness.ltl.short_lassos import loops_in
+from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.symmetric_fairness import (
     AnnotatedFairSccs,
     AnnotatedScc,
@@ -27,6 +27,7 @@ from conclave.engines.liveness.symmetry.symmetric_fairness import (
 from conclave.engines.search.symmetry.group import Permutation, compose, generated_group, inverse
 from conclave.engines.search.symmetry.native_symmetry import unpack_names
 from conclave.engines.search.symmetry.quotient_search import QuotientSearch
+from conclave.language.formulas.formula import TRUE
 
 MAX_UNFOLDED_VERTICES = 2_000_000
 
@@ -130,7 +131,7 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
 
 def lift_lasso(
     search: QuotientSearch,
-    ltl_graph: StutteringGraph,
+    runs: RunGraph,
     threads: ThreadAnalysis,
     fair: AnnotatedFairSccs,
     tree: PathTree,
@@ -138,7 +139,6 @@ def lift_lasso(
 ) -> QuotientLasso:
     """Return a short concrete lasso into one of the fair SCCs, or raise ``NeedsFullGraph`` if all are too large.
 
-    ltl_graph: the quotient graph with stuttering edges.
     avoided: the labels that the loop must not take.
     """
     depth = tree.depth.astype(np.int64)
@@ -150,7 +150,7 @@ def lift_lasso(
         if depth[members].max() < 0:
             continue
         if scc is None:
-            is_copy = int(members[0]) >= ltl_graph.first  # the edge to a stuttering copy is not a step
+            is_copy = int(members[0]) >= runs.graph_for(TRUE).first  # the edge to a stuttering copy is not a step
             candidates.append(_Candidate(int(depth[members[0]]) - is_copy, int(members[0])))
         elif sum(bool(candidate.loop) for candidate in candidates) >= MAX_LOOPS_TRIED:
             break
@@ -159,9 +159,7 @@ def lift_lasso(
 
     if not candidates:
         raise NeedsFullGraph
-    return _concretize(
-        search, ltl_graph, threads, tree, min(candidates, key=lambda candidate: candidate.length), avoided
-    )
+    return _concretize(search, runs, threads, tree, min(candidates, key=lambda candidate: candidate.length), avoided)
 
 
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Candidate]:
@@ -178,14 +176,14 @@ def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Cand
 
 def _concretize(
     search: QuotientSearch,
-    ltl_graph: StutteringGraph,
+    runs: RunGraph,
     threads: ThreadAnalysis,
     tree: PathTree,
     choice: _Candidate,
     avoided: BoolArray,
 ) -> QuotientLasso:
     """Replay a run of representatives as a run of the model."""
-    numbers = [ltl_graph.original(vertex) for vertex in tree.path(choice.entry)]
+    numbers = [runs.graph_for(TRUE).original(vertex) for vertex in tree.path(choice.entry)]
     if numbers[-1] == search.representatives:  # the sink, which stands for no state
         raise NeedsFullGraph
     if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
@@ -207,8 +205,12 @@ def _concretize(
             target = search.symmetry.permute(search.quotient.state(number), inverse(compose(first, frame)))
             group = -1 if label == 0 else int(groups[label - 1])
             successors, options = search.runs.successors(states[-1])
-            fits = (successors == target).all(axis=1) & (threads.arena.fairness.group_of_label[options] == group)
-            index = int(np.flatnonzero(fits & ~avoided[options])[0])
+            is_allowed = (threads.arena.fairness.group_of_label == group) & ~avoided
+            of_group = np.flatnonzero(is_allowed[: runs.labels.steps])
+            fits = (successors == target).all(axis=1) & np.isin(options, [*map(runs.labels.original, of_group)])
+            if not fits.any():  # the eager steps of a reduced search need not be symmetric
+                raise NeedsFullGraph
+            index = int(np.argmax(fits))
             states.append(successors[index].copy())
             labels.append(int(options[index]))
 

@@ -100,6 +100,8 @@ class NormalTerms(Terms):
                 # If both use the same table, and its items are distinct, equal items mean equal indices.
                 if _is_table(b) and a.args[1:] == b.args[1:] and len(set(a.args[1:])) == len(a.args) - 1:
                     return self.eq(a.args[0], b.args[0])
+            if b.is_const and b.data == 0 and (whole := _unshuffled(a)) is not None:
+                return self.eq(whole, b)  # a renamed set is empty if the original is
             if (a.op is Op.CONCAT or b.op is Op.CONCAT) and a.low >= 0 and b.low >= 0:
                 width = max(a.high, b.high).bit_length()
                 return self.and_(*(self.eq(self._bit(a, k), self._bit(b, k)) for k in range(width)))
@@ -222,6 +224,15 @@ def _split_constant(expr: Expr) -> tuple[Expr, int]:
     if expr.op is Op.ADD and expr.args[1].is_const:
         return expr.args[0], expr.args[1].data
     return expr, 0
+
+
+def _unshuffled(mask: Expr) -> Expr | None:
+    """Return the number of whose bits ``mask`` is a permutation, or None."""
+    if mask.op is not Op.CONCAT or any(part.op is not Op.EXTRACT for part in mask.args):
+        return None
+    whole = mask.args[0].args[0]
+    bits = {(whole, (k, 1)) for k in range(whole.high.bit_length())}
+    return whole if whole.low >= 0 and {(part.args[0], part.data) for part in mask.args} == bits else None
 
 
 def _is_table(expr: Expr) -> bool:

@@ -5,6 +5,8 @@ Results are reported for the unreduced model: counts are weighted by orbit size,
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import numpy as np
 from numpy.typing import NDArray
 
@@ -203,14 +205,21 @@ class ConcreteRuns:
         self._quotient = quotient
         self._initial = initial
 
-    def lift(self, representatives: Words) -> tuple[Words, NDArray[np.uint32]]:
-        """Return the states and labels of a concrete run through the orbits of ``representatives``."""
+    def lift(self, representatives: Words, rules: Sequence[range] = ()) -> tuple[Words, NDArray[np.uint32]]:
+        """Return the states and labels of a concrete run through the orbits of ``representatives``.
+
+        rules: for each step, the labels of the rule that it must take. Several rules may lead to the same orbit.
+        """
         start = self._index_in_orbit(self._initial, representatives[0])
         states = [self._initial[start]]
         labels = []
-        for representative in representatives[1:]:
+        for k, representative in enumerate(representatives[1:]):
             check_deadlines()
             successors, edge_labels = self.successors(states[-1])
+            if rules:
+                fits = (rules[k].start <= edge_labels) & (edge_labels < rules[k].stop)
+                successors = successors[fits]
+                edge_labels = edge_labels[fits]
             index = self._index_in_orbit(successors, representative)
             states.append(successors[index].copy())
             labels.append(int(edge_labels[index]))

@@ -205,6 +205,8 @@ class Renaming:
 
     def _messages(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename every element of a symbolic queue or bag."""
+        if not mentions_nodes(declared, self.node):
+            return list(leaves)
         if isinstance(value_type, types.BagType):
             return self._bag(declared, value_type, leaves)
         return self._queue(declared, value_type, leaves)

@@ -12,6 +12,7 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
 from conclave.engines.search.memory.memory_search import MemorySearch, start_search
 from conclave.language.data.domains import Domain
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.transitions.expr import subterms
 
@@ -27,6 +28,8 @@ DETECT_AFTER = 3_000_000
 """Transitions after which detecting symmetry pays off: one or two seconds of search."""
 _USUAL_WORDS = 2
 """A wider state makes each transition slower, so fewer suffice."""
+_EARLY_FACTOR = 10
+"""Reduced steps and steps with a clock are slower still."""
 
 _WORTHWHILE_FACTOR = 3
 """Without a state graph, a search that seems to end within this many times as many is faster than the detection."""
@@ -66,10 +69,12 @@ class SymmetryReduction:
         self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
 
-        if native.system.reduction:  # its transitions are slower, and it needs no second search for temporal properties
-            self._detect_after = DETECT_AFTER // 10
-        else:
-            self._detect_after = DETECT_AFTER * _USUAL_WORDS // max(native.words, _USUAL_WORDS)
+        self._has_clock = clock_of(native.system.model) is not None
+        self._detect_after = DETECT_AFTER * _USUAL_WORDS // max(native.words, _USUAL_WORDS)
+        if self._has_clock:
+            self._detect_after //= _EARLY_FACTOR
+        elif native.system.reduction:
+            self._detect_after = DETECT_AFTER // _EARLY_FACTOR
 
         self._new_search = new_search
         self._reduced: QuotientSearch | None = None
@@ -99,15 +104,9 @@ class SymmetryReduction:
     @cached_property
     def _terms(self) -> int:
         steps = self._native.system.instances
-        return len(
-            subterms(
-                [
-                    expr
-                    for step in steps
-                    for expr in (step.guard, step.error, *(step.raw_updates or step.updates).values())
-                ]
-            )
-        )
+        conditions = [expr for step in steps for expr in (step.guard, step.error)]
+        updates = [expr for step in steps for expr in (step.raw_updates or step.updates).values()]
+        return len(subterms([*conditions, *updates]))
 
     def _detect_if_affordable(self) -> None:
         model = self._native.system.model
@@ -120,6 +119,8 @@ class SymmetryReduction:
 
         nodes = node.resolve(model.parameters, model).size
         least = threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS)
+        if self._has_clock:  # other engines rarely decide such a model, so the proof does not wait for their budget
+            least = max(least, RETRY_FACTOR * (started - self._spent))
         limit = max(least, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
         # The estimate is in processor time. By the clock, a busy machine would start a long proof for a short search.
         earned = max(least, RETRY_FACTOR * (time.thread_time() - self._started))
