@@ -26,7 +26,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
-from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_or
@@ -38,6 +38,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
+    if name in (AUTO, POR):
+        request = replace(request, may_drop_messages=True)
     with watching_compiler(request.model) as compiled:
         result = call_on_large_stack(partial(follow_plan, request, name, dispatch))
 

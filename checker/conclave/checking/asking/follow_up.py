@@ -28,7 +28,13 @@ SAMPLED_RUNS = 2_000
 def follow_up(request: Request, model: Model, names: Iterable[str], max_states: int | None = None) -> Request:
     """Return a request with the user's limits, but without the options of the engine, and without reports."""
     own = Request(model, request.name, tuple(names), request.memory, request.deadline, request.threads)
-    return replace(own, max_states=max_states, is_bounded=request.is_bounded, has_company=request.has_company)
+    return replace(
+        own,
+        max_states=max_states,
+        is_bounded=request.is_bounded,
+        has_company=request.has_company,
+        may_drop_messages=request.may_drop_messages,
+    )
 
 
 def as_search(request: Request) -> Request:

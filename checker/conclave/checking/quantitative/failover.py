@@ -33,7 +33,7 @@ def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
     """Raise ``NeedsFullGraph`` if a graph of representatives cannot give the figure, or its run."""
     runs.evaluate([_LEADERLESS])
     is_leaderless = runs.values(_LEADERLESS).holds
-    is_exact = runs.sink is None
+    is_exact = runs.sink is None and not runs.exploration.system.may_miss_horizon
     # On representatives, this also shows that the predicate is symmetric.
     if not runs.holds_somewhere(_LEADERLESS, Valuation({_LEADERLESS.name: is_leaderless}, {})):
         return Failover(0, is_exact)
@@ -76,13 +76,15 @@ def _replayed(runs: RunGraph, longest: Extremum) -> Trace:
     lasso = longest.lasso
     if lasso is not None and runs.exploration.is_reduced:
         raise NeedsFullGraph
-    outage = longest.path if lasso is None else Path(lasso.initial, (*lasso.prefix, *lasso.loop))
+    outage = longest.path if lasso is None else Path(lasso.initial, lasso.prefix)
     assert outage is not None
 
     graph = runs.graph
     before = path_along(graph, paths_from(graph, graph.initial).path(outage.initial))
-    initial, steps = runs.decode_path(before.initial, (*before.steps, *outage.steps))
-    return replay(runs.exploration.model, initial, steps, None if lasso is None else len(steps) - len(lasso.loop))
+    steps = (*before.steps, *outage.steps)
+    if lasso is None:
+        return replay(runs.exploration.model, *runs.decode_path(before.initial, steps))
+    return replay(runs.exploration.model, *runs.lasso(replace(lasso, initial=before.initial, prefix=steps)))
 
 
 def _final_ticks(trace: Trace) -> int:

@@ -82,7 +82,7 @@ def exploration_result(exploration: Exploration) -> Run:
     rules = _rule_statistics(exploration)
     notes = []
     never_enabled = never_enabled_rules(exploration.model, rules)
-    if never_enabled and exploration.is_complete:  # an incomplete search may have stopped short of them
+    if never_enabled and exploration.is_complete and not exploration.system.skips_states:  # or it may have missed them
         names = ", ".join(never_enabled) + early_timeouts_suffix(exploration.model)
         notes.append(f"rules that were never enabled, and so not checked: {names}")
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
@@ -107,6 +107,8 @@ def exploration_result(exploration: Exploration) -> Run:
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
     details = ["from disk"] if exploration.search.on_disk else []
+    if exploration.system.obsolete:
+        details.append("without obsolete messages")
     persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:
         details.append(f"resumed at {plural(persistent.resumed, 'state')}")
@@ -117,7 +119,9 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     bounds = exploration.system.horizon
     if bounds and (reached := int(exploration.search.enabled[_HORIZON_RULES].sum())):
         extent = replace(extent, limits=bounds, states_at_horizon=reached)
-    return VerdictBuilder(EXPLORER, exploration.model, extent)
+    elif exploration.system.may_miss_horizon:
+        extent = replace(extent, limits=bounds)
+    return VerdictBuilder(EXPLORER, exploration.model, extent, finds_shortest=not exploration.system.skips_states)
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
@@ -232,9 +236,9 @@ def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stop
         return builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
     # The search records the state but not the step, so the interpreter has to find the error again.
-    number = exploration.search.error_state
-    initial, steps = exploration.path(number)
-    for outcome in Interpreter(exploration.model).outcomes(exploration.state(number)):
+    initial, steps = exploration.path(exploration.search.error_state)
+    last = replay(exploration.model, initial, steps).states[-1]
+    for outcome in Interpreter(exploration.model).outcomes(last):
         if outcome.fault is not None:
             trace = replay(exploration.model, initial, [*steps, outcome.step])
             return builder.model_error(NO_MODEL_ERROR, outcome.fault, trace)

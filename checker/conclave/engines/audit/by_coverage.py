@@ -52,7 +52,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
     # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
-    if is_resumed or exploration.system.reduction or not is_user_class(type(exploration.model)):
+    if is_resumed or exploration.system.skips_states or not is_user_class(type(exploration.model)):
         return ()
 
     from conclave.engines.audit.unreached import unreached_lines

@@ -337,6 +337,9 @@ class RunGraph:
 
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
+        return self.exploration.decode_path(*self._packed_path(initial, steps))
+
+    def _packed_path(self, initial: int, steps: Steps) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
         variant = self._variants.get("ltl") or self.ltl_graph
         number = initial
         sources = []
@@ -348,7 +351,7 @@ class RunGraph:
             number = variant.original(target)
 
         states = np.stack([self.exploration.search.state(source) for source in sources or [initial]])
-        return self.exploration.decode_path(states, np.array(labels, np.uint32))
+        return states, np.array(labels, np.uint32)
 
     def is_cut_short(self, lasso: Lasso) -> bool:
         """Return whether a counterexample enters the sink state."""
@@ -356,9 +359,9 @@ class RunGraph:
 
     def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
         """Return the initial state, the model's steps and the prefix length for a lasso."""
-        initial, steps = self.decode_path(lasso.initial, (*lasso.prefix, *lasso.loop))
-        prefix_length = len(steps) if lasso.stutters else len(lasso.prefix)
-        return initial, steps, prefix_length
+        states, labels = self._packed_path(lasso.initial, (*lasso.prefix, *lasso.loop))
+        prefix_length = len(labels) if lasso.stutters else len(lasso.prefix)
+        return self.exploration.decode_lasso(states, labels, prefix_length)
 
 
 def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:

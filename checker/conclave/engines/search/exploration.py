@@ -47,6 +47,7 @@ if TYPE_CHECKING:
     from conclave.engines.search.memory.memory_search import MemorySearch
     from conclave.engines.search.memory.search_problem import SearchProblem
     from conclave.engines.search.memory.state_graph import StateGraph
+    from conclave.engines.search.obsolete_runs import RestoredRun
     from conclave.engines.search.persistence import OnCluster, Persistence
     from conclave.semantics.native.compiled import NativeSystem
 
@@ -149,10 +150,30 @@ class Exploration:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
         cells = [self.native.layout.unpack(row) for row in states]
         initial = self.system.decode(cells[0])
+        if self.system.obsolete:
+            return initial, self._restored(initial, labels).steps
         if self.system.reduction:
             cells, labels = with_eager_steps(self.native, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
         return initial, steps
+
+    def decode_lasso(
+        self, states: NDArray[np.uint64], labels: NDArray[np.uint32], prefix_length: int
+    ) -> tuple[State, list[Step], int]:
+        """Like ``decode_path``, and return the number of steps before the loop, too."""
+        if not self.system.obsolete:
+            return *self.decode_path(states, labels), prefix_length
+        initial = self.system.decode(self.native.layout.unpack(states[0]))
+        run = self._restored(initial, labels[:prefix_length])
+        loop_start = run.repeat(labels[prefix_length:].tolist())
+        return initial, run.steps, loop_start
+
+    def _restored(self, initial: State, labels: NDArray[np.uint32]) -> RestoredRun:
+        from conclave.engines.search.obsolete_runs import RestoredRun
+
+        run = RestoredRun(self.system, initial)
+        run.follow(labels.tolist())
+        return run
 
 
 def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
@@ -184,6 +205,7 @@ def explore(
     meter: Meter | None = None,
     tabled: NativeSystem | None = None,
     initial: Sequence[CellState] | None = None,
+    on_slice: Callable[[Exploration], None] | None = None,
 ) -> Exploration:
     """Explore all states of a model, or as many as memory, the deadline and Ctrl-C allow.
 
@@ -196,6 +218,7 @@ def explore(
     meter: counts the work of the compiler.
     tabled: the interpreter's table, which is searched in place of the compiled model; see ``tabled.py``.
     initial: the states to start from, in place of those of the model.
+    on_slice: called between the slices of the search. It may raise to end it.
 
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
@@ -214,7 +237,7 @@ def explore(
     from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
     # Sleep sets need single steps, which a reduced system does not have.
-    footprints = None if system.reduction or tabled else cache(partial(footprints_of, system, persistence is None))
+    footprints = None if system.skips_states or tabled else cache(partial(footprints_of, system, persistence is None))
     problem = _search_problem(request, system, native, properties, footprints)
     if initial is not None:
         import numpy as np
@@ -249,7 +272,7 @@ def explore(
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, request.budget, request.has_company)
     try:
-        _run_in_slices(exploration, driver, monitor, optimizer, started)
+        _run_in_slices(exploration, driver, monitor, optimizer, started, on_slice)
     except KeyboardInterrupt:
         # A deadline interrupts in the same way as Ctrl-C.
         exploration.interrupted = not exploration.is_out_of_time
@@ -325,7 +348,12 @@ def _search_problem(
 
 
 def _run_in_slices(
-    exploration: Exploration, driver: SearchDriver, monitor: _Monitor, optimizer: BackgroundCompile, started: float
+    exploration: Exploration,
+    driver: SearchDriver,
+    monitor: _Monitor,
+    optimizer: BackgroundCompile,
+    started: float,
+    on_slice: Callable[[Exploration], None] | None,
 ) -> None:
     """Advance the search until it ends or reaches a limit of the request. Python runs only between the slices."""
     request = exploration.request
@@ -342,6 +370,8 @@ def _run_in_slices(
         optimizer.poll(now - started)
         if request.on_progress is not None:
             request.on_progress(progress)
+        if on_slice is not None:
+            on_slice(exploration)
         request.deadline.run_scheduler()
 
         slice_start = time.perf_counter()

@@ -522,6 +522,7 @@ class Compiler:
             executions=tuple(self._logged.values()),
             later_predicates=self._later_predicates,
             terms=self.terms,
+            inspected_networks=self.cells.inspected_networks,
         )
 
     def block(self, first: int, candidate: Candidate) -> LabelBlock:

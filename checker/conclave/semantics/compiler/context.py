@@ -65,6 +65,7 @@ class Cells:
     """Each opaque constant and how the model uses it, keyed by ``id``. See ``special_methods.py``."""
     possible_bits: dict[int, int] = field(default_factory=dict)
     """For some cells that hold a set, a mask of the elements that it is assumed to be limited to."""
+    inspected_networks: set[str] = field(default_factory=set)
     meter: Meter = field(default_factory=Meter)
     _reads: dict[int, Expr] = field(default_factory=dict)
     _counted_terms: int = 0

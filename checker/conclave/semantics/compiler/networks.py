@@ -52,6 +52,7 @@ def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node:
 
     if evaluator.model.networks[name].is_monotonic:
         raise node.refuse(*monotonic_query_error(name, method.name))
+    evaluator.context.cells.inspected_networks.add(name)
     queue = evaluator.context.load(link(evaluator, name, values[0], values[1], node))
     return queue if method.name == "between" else integer(size_of(evaluator, queue))
 

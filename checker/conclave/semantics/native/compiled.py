@@ -106,12 +106,12 @@ class NativeSystem:
 
         If the system has a reduction, that is applied to them; see ``add_reduced_step``.
         """
-        return self.address("reduced_step" if self.system.reduction else "step")
+        return self.address("reduced_step" if self.system.skips_states else "step")
 
     @property
     def unpruned_step(self) -> int:
         """Like ``step``, but it takes all steps where a reduction would take those of a stubborn set."""
-        return self.address("settled_step" if self.system.reduction else "step")
+        return self.address("settled_step") if self.system.reduction else self.step
 
     def address(self, function: str) -> int:
         return self._code.address(function)
@@ -119,7 +119,7 @@ class NativeSystem:
     @property
     def advances(self) -> int:
         """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
-        return self.address("advances")
+        return self.address("reduced_advances" if self.system.obsolete else "advances")
 
     @property
     def is_being_compiled(self) -> bool:
@@ -263,7 +263,7 @@ class NativeWeights:
         reduction = None
         if system.reduction:
             reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
-        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction)
+        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction, obsolete=())
 
         module = ModuleBuilder()
         add_step(module, weighing, native.layout)

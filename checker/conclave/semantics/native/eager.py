@@ -28,8 +28,8 @@ _MAX_UNCHECKED_TASKS = 4
 _IF_SET_SHIFT = 20
 _PLACE_SHIFT = 40
 
-_PROGRAM = """
-define internal fastcc i1 @decide(ptr %state, ptr %table, i64 %root) nounwind {{
+DECIDE = """
+define internal fastcc i1 @decide(ptr %state, ptr %table, i64 %root) nounwind {
 entry:
   br label %node
 node:
@@ -51,7 +51,10 @@ node:
 leaf:
   %holds = trunc i64 %child to i1
   ret i1 %holds
-}}
+}
+"""
+
+_AFFECTED = """
 define internal fastcc i64 @affected(ptr %old, ptr %new) nounwind {{
 entry:
   %olds = load <{words} x i64>, ptr %old, align 8
@@ -184,7 +187,7 @@ def _add_stubborn_process(module: ModuleBuilder, system: TransitionSystem, layou
         function.emit_void(f"store i64 {flag}, ptr {function.emit(f'getelementptr i64, ptr {extended}, i64 {word}')}")
 
     for process, condition in stubborn.items():
-        function.branch(_holds(function, condition, layout, extended, links), f"yes{process}", f"no{process}")
+        function.branch(emit_condition(function, condition, layout, extended, links), f"yes{process}", f"no{process}")
         function.start_block(f"yes{process}")
         function.emit_void(f"ret i64 {process + 1}")
         function.start_block(f"no{process}")
@@ -282,7 +285,8 @@ class _SettleEmitter:
         module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
         for bits in (WORD, wide):
             module.declare(f"i{bits} @llvm.cttz.i{bits}(i{bits}, i1)")
-        module.define(_PROGRAM.format(fields=module.table(tuple(fields)), words=words, wide=wide))
+        module.define(DECIDE)
+        module.define(_AFFECTED.format(fields=module.table(tuple(fields)), words=words, wide=wide))
 
     def _add_pending(self, mask: str) -> None:
         function = self._function
@@ -301,7 +305,7 @@ class _SettleEmitter:
             differs = function.emit(f"icmp ne i64 {value}, {translator.load_word(word)}")
             changes = function.emit(f"or i1 {changes}, {differs}")
         self._function.continue_if(changes, following)
-        self._function.continue_if(_holds(function, condition, self._layout), following)
+        self._function.continue_if(emit_condition(function, condition, self._layout), following)
 
         for word, value in new_words.items():
             function.emit_void(f"store i64 {value}, ptr {function.emit(f'getelementptr i64, ptr %state, i64 {word}')}")
@@ -314,7 +318,7 @@ class _SettleEmitter:
         link = system.block_of(system.instances[index].label).queue
         if link is not None and isinstance(system.cells[link].leaf, FifoLeaf):
             self._function.continue_if(_has_head(function, self._layout, link), following)
-        self._function.continue_if(_holds(function, self._reduction.eager[index], self._layout), following)
+        self._function.continue_if(emit_condition(function, self._reduction.eager[index], self._layout), following)
 
         arguments = "ptr %state, ptr %spare, ptr %label, i64 0, ptr %kinds, i64 0, i64 0"
         counts = function.emit(f"call fastcc {{ i64, i64 }} {self._chunks[index]}({arguments})")
@@ -338,7 +342,7 @@ def _has_head(function: FunctionBuilder, layout: StateLayout, link: int) -> str:
     return NativeTranslator(function, layout).scalar(terms.lt(terms.int(0), length))
 
 
-def _holds(
+def emit_condition(
     function: FunctionBuilder,
     condition: Condition,
     layout: StateLayout,

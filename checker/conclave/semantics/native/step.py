@@ -61,7 +61,8 @@ def add_step(
     """
     if probes is not None:
         probes.add_observer(system)
-    if system.normalizer is not None and any(is_normalized_separately(step, layout) for step in system.instances):
+    needs_normalize = system.obsolete or any(is_normalized_separately(step, layout) for step in system.instances)
+    if system.normalizer is not None and needs_normalize:
         add_normalize(module, system.normalizer(), layout)
 
     eager = {} if system.reduction is None else system.reduction.eager
@@ -87,6 +88,10 @@ def add_step(
 
     if system.normalizer is not None:
         _add_advances(module, "stubborn_step" if stubborn else "step")
+    if system.obsolete:
+        from conclave.semantics.native.obsolete import add_dropping_step
+
+        add_dropping_step(module, system.obsolete, layout)
 
 
 def _add_advances(module: ModuleBuilder, step: str) -> None:

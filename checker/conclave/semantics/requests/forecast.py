@@ -53,6 +53,8 @@ class Budget:
     """The work of the compiler so far; see ``semantics/compiler/meter.py``."""
     expected_states: float = 0
     """What the searches so far suggest as the size of the model. Larger sizes never make it smaller."""
+    drops_messages: bool = False
+    """Whether a search has found it worthwhile to drop obsolete messages, so that the next one does so at once."""
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 

@@ -82,6 +82,8 @@ class Request:
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
     tries_rivals: bool = True
     """Whether the default engine adds competing candidates to a synchronous model. A suite states its timing."""
+    may_drop_messages: bool = False
+    """Whether a long search of the explorer may leave out obsolete messages, and so count fewer states."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     has_passed_plain_run: bool = False

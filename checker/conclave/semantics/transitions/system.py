@@ -223,6 +223,19 @@ class Reduction(NamedTuple):
     stubborn: Mapping[int, Condition]
 
 
+class ObsoleteMessages(NamedTuple):
+    """Which messages a search drops from the link ``cell``; see ``engines/confluence/obsolete_messages.py``.
+
+    condition: it reads a message as if that were the head.
+    stall, ages: the link's cells among the variables of ``TimedLinks``. The former is None if it never stalls.
+    """
+
+    cell: int
+    condition: Condition
+    stall: int | None
+    ages: tuple[int, ...]
+
+
 @dataclass
 class TransitionSystem:
     """The input of every engine: cells, rule instances and predicates, with the encoding of states and labels.
@@ -254,7 +267,10 @@ class TransitionSystem:
     later_predicates: list[Predicate] = field(default_factory=list)
     """The results of ``compile_predicate`` so far, such as the atoms of temporal formulas."""
     terms: Terms = field(default_factory=Terms)
+    inspected_networks: set[str] = field(default_factory=set)
+    """Those whose messages a step or any predicate so far counts or looks at."""
     reduction: Reduction | None = None
+    obsolete: tuple[ObsoleteMessages, ...] = ()
     _variable_cells: tuple[int, ...] = field(default=())
 
     def __post_init__(self) -> None:
@@ -264,6 +280,17 @@ class TransitionSystem:
     def variable_cells(self) -> tuple[int, ...]:
         """The cells that are not constant, in order. A packed state stores exactly these."""
         return self._variable_cells
+
+    @property
+    def skips_states(self) -> bool:
+        """Whether a transition of a search may stand for several steps."""
+        return bool(self.reduction or self.obsolete)
+
+    @property
+    def may_miss_horizon(self) -> bool:
+        """Whether a dropped message might have held back the lowest counter until a step exceeds the spread."""
+        counting = {variable.name for variable in self.model.counting}
+        return bool(self.horizon) and any(self.cells[link.cell].variable in counting for link in self.obsolete)
 
     def encode(self, state: State) -> CellState:
         """Return the cell values of a model state, including constants."""

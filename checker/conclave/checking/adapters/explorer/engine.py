@@ -23,6 +23,7 @@ from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
@@ -101,6 +102,8 @@ class ExplorerEngine(Engine):
     def check(self, request: Request) -> Run:
         from conclave.checking.adapters.explorer.tiers import check_in_tiers
 
+        if _may_drop_messages(request):
+            return self.check_compiled(request, None)
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
         if is_in_memory and Traits.of(request.model).has_compiled_steps:
             return check_in_tiers(request, self._check)
@@ -108,10 +111,19 @@ class ExplorerEngine(Engine):
 
     def check_compiled(self, request: Request, system: TransitionSystem | None) -> Run:
         """Like ``check``, with the result of ``compile_for_search`` for the request's state properties, if known."""
+        if _may_drop_messages(request):
+            from conclave.checking.adapters.explorer.obsolete import DroppingCheck
+
+            return DroppingCheck(request, partial(self._check, meter=None, tabled=None)).run(system)
         return self.check(request) if system is None else self._check(request, None, None, system)
 
     def _check(
-        self, request: Request, meter: Meter | None, tabled: TabledSystem | None, system: TransitionSystem | None = None
+        self,
+        request: Request,
+        meter: Meter | None,
+        tabled: TabledSystem | None,
+        system: TransitionSystem | None = None,
+        on_slice: Callable[[Exploration], None] | None = None,
     ) -> Run:
         from conclave.checking.hints.common_mistakes import violation_hints
         from conclave.semantics.frontend.class_body import unchecked_predicates
@@ -123,7 +135,7 @@ class ExplorerEngine(Engine):
             request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
 
         try:
-            exploration = _explore(request, meter, tabled, system)
+            exploration = _explore(request, meter, tabled, system, on_slice)
         except NoProcessor as problem:
             return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
         except GaveUp as problem:
@@ -151,8 +163,18 @@ class ExplorerEngine(Engine):
         )
 
 
+def _may_drop_messages(request: Request) -> bool:
+    """The other options ask about all states, or store them."""
+    has_clock = clock_of(request.model) is not None
+    return request.may_drop_messages and has_clock and request.options.keys() <= {NO_SYMMETRY.name}
+
+
 def _explore(
-    request: Request, meter: Meter | None, tabled: TabledSystem | None, system: TransitionSystem | None
+    request: Request,
+    meter: Meter | None,
+    tabled: TabledSystem | None,
+    system: TransitionSystem | None,
+    on_slice: Callable[[Exploration], None] | None,
 ) -> Exploration:
     """Search as far as the request needs, and report each violation as soon as it is found."""
     from conclave.checking.verdicts.states import violation_verdict
@@ -179,6 +201,7 @@ def _explore(
         system=system,
         meter=meter,
         tabled=tabled,
+        on_slice=on_slice,
     )
     request.budget.expected_states = max(request.budget.expected_states, exploration.search.states)
     return exploration
@@ -258,7 +281,7 @@ def _state_results(exploration: Exploration) -> Run:
 
     try:
         result = exploration_result(exploration)
-        if not result.violated:
+        if not result.violated or exploration.system.skips_states:
             return result
         from conclave.engines.counterexamples.minimization import minimize_counterexamples
 

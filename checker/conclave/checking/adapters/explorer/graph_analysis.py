@@ -210,7 +210,8 @@ def _explore_unreduced(exploration: Exploration) -> Exploration:
     memory_after_graph(search.states, search.transitions, search.memory, request.memory)
     # The first search still holds its memory, unless that is on other machines.
     in_use = 0 if search.is_remote else search.memory
-    return explore(replace(request, memory=request.memory - in_use), for_graph=True)
+    request = replace(request, memory=request.memory - in_use)
+    return explore(request, exploration.properties, for_graph=True, system=exploration.system)
 
 
 def _stop_reason(exploration: Exploration) -> Stop:

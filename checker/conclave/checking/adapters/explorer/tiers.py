@@ -49,7 +49,7 @@ def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, Tab
     if budget.has_many_states:
         return check(request, None, None)
 
-    request = _reporting_once(request)
+    request = reporting_once(request)
     meter = _Turns(request).meter
     try:
         return check(request, meter, None)
@@ -115,8 +115,8 @@ class _Turns:
         return True
 
 
-def _reporting_once(request: Request) -> Request:
-    """A search may have reported violations when a later predicate turns out to compile slowly."""
+def reporting_once(request: Request) -> Request:
+    """A search may have reported violations when it is started again."""
     report = request.on_verdict
     reported = set()
 

@@ -19,12 +19,9 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.base.waiting import iterate_in_thread
-from conclave.base.worker import is_worker
-from conclave.base.worker_iterator import iterate_in_worker
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.engines.bdd.encoding import links_of
-from conclave.engines.bdd.forking import release_managers
+from conclave.engines.bdd.forking import iterate_apart
 from conclave.engines.bdd.queues import INDEXING_UNSUPPORTED
 from conclave.engines.bdd.subject import OpenLinkTerms, proof_subject
 from conclave.engines.bdd.variables import Unsupported
@@ -229,11 +226,8 @@ class ReducedCheck:
 
         self._hides_full_link = not open_links.issuperset(links_of(proved))
         proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_eager)
-        # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
-        if self._is_compiled and not is_worker() and release_managers():
-            proof = iterate_in_worker("the proof of the reduction", proof, Unsupported, MemoryError)
-        elif self._is_compiled:
-            proof = iterate_in_thread(proof)
+        if self._is_compiled:  # the handlers of actors must run in this thread
+            proof = iterate_apart("the proof of the reduction", proof, Unsupported, MemoryError)
         for reduction in proof:
             yield None if reduction is None else _transfer(reduction, proved, system)
 

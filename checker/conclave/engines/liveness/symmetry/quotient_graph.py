@@ -115,19 +115,18 @@ class QuotientGraph(RunGraph):
         self.formulas.require_invariant(formula)
         return super().holds_somewhere(formula, valuation)
 
-    def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
+    def _packed_path(self, initial: int, steps: Steps) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
         taken = [(label, target) for label, target in steps if 0 <= label < self.labels.steps]
         starts = self.exploration.system.rule_start
         rules = [range(starts[k], starts[k + 1]) for k in self.labels.rules()[[label for label, _ in taken]]]
         numbers = [initial, *(target for _, target in taken)]
         representatives = np.stack([self.search.quotient.state(number) for number in numbers])
-        return self.exploration.decode_path(*self.search.runs.lift(representatives, rules))
+        return self.search.runs.lift(representatives, rules)
 
     def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
         if not isinstance(lasso, QuotientLasso):  # it ends in the sink
             return super().lasso(lasso)
-        initial, steps = self.exploration.decode_path(lasso.concrete_states, lasso.concrete_labels)
-        return initial, steps, lasso.prefix_length
+        return self.exploration.decode_lasso(lasso.concrete_states, lasso.concrete_labels, lasso.prefix_length)
 
     def permutations(self, transitions: Int64Array) -> Permutations:
         """Return the permutation that each of these transitions of the graph for LTL applies to the nodes."""

@@ -1,0 +1,163 @@
+"""Starts a long search again without obsolete messages (``engines/confluence/obsolete_messages.py``)."""
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import interruptible
+from conclave.base.thresholds import threshold
+from conclave.checking.adapters.bdd.engine import has_bdd_library
+from conclave.checking.adapters.explorer.tiers import reporting_once
+from conclave.checking.verdicts.states import violation_verdict
+from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.unknown import all_unknown
+from conclave.engines.bdd.forking import iterate_apart
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.obsolete_runs import FullLink, is_obsolete
+from conclave.engines.search.search import NoConcreteRun
+from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
+from conclave.language.properties import NO_MODEL_ERROR, TemporalProperty
+from conclave.language.timeouts.clock import clock_of
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Run, Verdict, VerdictBuilder
+from conclave.semantics.traces.starved_timeouts import none_starves
+from conclave.semantics.transitions.expr import cells_in
+from conclave.semantics.transitions.system import TransitionSystem
+from conclave.specs.election import CAN_ELECT, no_dead_end, recovery, termination
+from conclave.specs.operation import stability
+
+_PRESERVED = (termination, recovery, stability, none_starves)
+"""Their formulas name steps, but a run that violates one does so with fewer slow links, too."""
+
+_LONG_SEARCH = 2_000_000
+"""Transitions between stored states. If it is lower, small checks pay for the proof and for new machine code, and name
+a horizon that they may not reach. If it is higher, the rows with five nodes of ``benchmarks.timed`` start late."""
+
+_SAMPLE = 50
+_MIN_SHARE = 0.2
+"""If fewer of the sampled states hold an obsolete message, a new search would cost more than it saves."""
+
+
+class _Restart(BaseException):
+    """Ends the search of all states."""
+
+
+class DroppingCheck:
+    """``check`` is the explorer. It takes a request, a ``system`` or None, and ``on_slice``."""
+
+    def __init__(self, request: Request, check: Callable[..., Run]) -> None:
+        self._request = reporting_once(request)
+        self._check = check
+        self._has_tried = False
+        self._reduced: TransitionSystem | None = None
+        self._shortest: dict[str, Verdict] = {}
+        """The violations that the search of all states has found."""
+
+    def run(self, system: TransitionSystem | None) -> Run:
+        with suppress(_Restart):
+            return self._check(self._request, system=system, on_slice=self._restart_if_long)
+
+        result = self._check_reduced()
+        return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
+
+    def _restart_if_long(self, exploration: Exploration) -> None:
+        budget = self._request.budget
+        search = exploration.search
+        is_long = budget.drops_messages or search.all_in_memory.transitions >= threshold(_LONG_SEARCH, low=0)
+        if self._has_tried or not is_long or search.is_resizing:
+            return
+
+        self._has_tried = True
+        self._reduced = without_obsolete_messages(exploration)
+        if self._reduced is None:
+            return
+        budget.drops_messages = True
+        for k, prop in enumerate(exploration.properties):
+            if search.first_violation[k] >= 0:
+                self._shortest[prop.name] = violation_verdict(exploration, k)
+        raise _Restart
+
+    def _check_reduced(self) -> Run:
+        assert self._reduced is not None
+        request = self._request
+        try:
+            return self._check(request, system=self._reduced)
+        except FullLink as error:  # the caller asks again with longer links
+            assert error.trace.fault is not None
+            verdict = VerdictBuilder(EXPLORER, request.model).model_error(
+                NO_MODEL_ERROR, error.trace.fault, error.trace
+            )
+            unknown = all_unknown(request, EXPLORER, STOPPED_AT_ERROR)
+            return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
+        except NoConcreteRun:  # the run lies beyond the horizon
+            pass
+        return self._check(request, system=replace(self._reduced, obsolete=()))
+
+
+def without_obsolete_messages(exploration: Exploration) -> TransitionSystem | None:
+    """Return a system that drops them, if it answers the same request with fewer states."""
+    request = exploration.request
+    system = exploration.system
+    clock = clock_of(system.model)
+    if clock is None or not has_bdd_library() or not _preserves_all(request, system):
+        return None
+
+    from conclave.engines.bdd.variables import Unsupported
+    from conclave.engines.confluence.obsolete_messages import droppable_links, find_obsolete
+
+    if not droppable_links(system, clock):
+        return None
+    proof = find_obsolete(system, clock, request.memory)
+    try:
+        with interruptible(request.deadline):
+            links = tuple(iterate_apart("the proof of obsolete messages", proof, Unsupported, MemoryError))
+    except (Unsupported, MemoryError):
+        return None
+
+    reduced = replace(system, obsolete=links)
+    pays_off = request.budget.drops_messages or _share_with_obsolete(exploration, reduced) >= threshold(
+        _MIN_SHARE, low=0
+    )
+    return reduced if links and pays_off else None
+
+
+def _preserves_all(request: Request, system: TransitionSystem) -> bool:
+    if any(prop.is_about_steps for prop in request.selection.states):
+        return False
+    return all(_preserves(system, prop, formula) for prop, formula in request.selection.temporal)
+
+
+def _preserves(system: TransitionSystem, prop: TemporalProperty, formula: Formula) -> bool:
+    model = system.model
+    with formula_errors(prop):
+        formulas = [resolve_atoms(model, part) for part in (formula, prop.witness(model)) if part is not None]
+    for atom in (atom for part in formulas for atom in atoms_of(part).values()):
+        system.compile_predicate(atom.name, atom.predicate, atom.arguments)  # this adds to ``inspected_networks``
+
+    if prop.is_almost_sure:
+        return False
+    if prop.function is no_dead_end:
+        return _only_environment_prevents_elections(system)
+    parts = (part for whole in formulas for part in whole.walk())
+    return prop.function in _PRESERVED or not any(isinstance(part, StepAtom | Next | CtlFormula) for part in parts)
+
+
+def _only_environment_prevents_elections(system: TransitionSystem) -> bool:
+    """A reduced state may have more of its stall left, and escape by that. A dead end then shows after the stall."""
+    (atom,) = atoms_of(resolve_atoms(system.model, CAN_ELECT)).values()
+    read = cells_in([system.compile_predicate(atom.name, atom.predicate).value])
+    writers = (system.rules[step.rule] for step in system.instances if not read.isdisjoint(step.updates))
+    return all(map(belongs_to_environment, writers))
+
+
+def _share_with_obsolete(exploration: Exploration, system: TransitionSystem) -> float:
+    search = exploration.search.all_in_memory
+    found = 0
+    for k in range(_SAMPLE):
+        cells = exploration.native.layout.unpack(search.state(k * search.states // _SAMPLE))
+        messages = ((link, message) for link in system.obsolete for message in cells[link.cell])
+        found += any(is_obsolete(system, link, cells, message) for link, message in messages)
+    return found / _SAMPLE

@@ -1,0 +1,181 @@
+"""Proves which messages are *obsolete*: their receiver ignores them, and will ignore them whatever happens until then.
+
+Examples are a message of an old term, and a vote for a node that has won. A search that drops them from every link
+saves all orders in which they arrive, and all histories that they record on a slow link. The condition is the greatest
+set of pairs of a local state and a message in which receiving changes nothing, and which no step and no shift of
+counters leaves. It assumes nothing about reachable states, so it is as valid for the representative of an orbit.
+
+This is for FIFO links in a model with durations that never inspects them. Only time can then notice such a message:
+
+* *Each run of the model has a reduced run* with the same other steps at the same times. If the link stalls at a dropped
+  message, the reduced run stalls when the next one is due, if ever, and may end that stall whenever the model's run
+  receives. The head of a stalled link is kept, since the stall would end with it.
+* *Each reduced run is a run of the model* in which every obsolete message is received as soon as it is at the head.
+  ``engines/search/obsolete_runs.py`` puts these steps back.
+* *Fairness.* A run in which time goes on is fair to all messages. Other steps are enabled alike in both runs.
+* *The time without a leader* does not count during a stall. That of the reduced run lies within that of the model's
+  run, provided that the receiver refuses no message. A condition therefore demands that, too.
+* *The horizon.* A dropped message does not hold back the lowest counter, so the search covers all runs within the
+  spread, but may miss that one reaches it.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial, reduce
+from operator import or_, xor
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.engines.bdd.encoding import links_of
+from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
+from conclave.engines.confluence.variables import SECOND, Preimage, Variables, written_cells
+from conclave.language.data.types import Type
+from conclave.language.rules import Timing
+from conclave.language.timeouts.clock import LEADERLESS_TICKS, Clock
+from conclave.semantics.interpreter.clocked_steps import must_be_received
+from conclave.semantics.interpreter.horizon import HORIZONS
+from conclave.semantics.transitions.system import Instance, ObsoleteMessages, TransitionSystem
+
+_MAX_LISTED_MESSAGES = 1024
+"""Of a larger type, every code counts as a message. That can cost a reduction, and listing it would cost time."""
+
+_Move = tuple[Bdd, Preimage]
+
+
+def droppable_links(system: TransitionSystem, clock: Clock) -> list[int]:
+    """Return the links whose messages are seen by their handlers alone, and must arrive in time."""
+
+    def is_droppable(network: str) -> bool:
+        links = system.model.networks[network]
+        if not links.is_open or links.last_sent or network in system.inspected_networks:
+            return False
+        # This rules out losses and duplicates, too.
+        rules = {system.rules[instance.rule].name: system.rules[instance.rule] for instance in system.instances}
+        return all(must_be_received(clock, rule) for rule in rules.values() if rule.network == network)
+
+    networks = set(filter(is_droppable, clock.links))
+    return [link for link in links_of(system) if system.cells[link].variable in networks]
+
+
+def find_obsolete(system: TransitionSystem, clock: Clock, memory: int) -> Iterator[ObsoleteMessages]:
+    """Yield a condition for each link that has one. Raises ``Unsupported``, and ``MemoryError`` for too large BDDs."""
+    proof = _Proof(system, clock, memory)
+    for link in droppable_links(system, clock):
+        condition = proof.condition(link)
+        if not condition.satisfiable():
+            continue
+
+        network = system.cells[link].variable
+        timed = clock.links[network]
+        place = system.places[network][1].index(link)
+        stall = system.places[timed.stall][1][place]
+        ages = tuple(system.places[name][1][place] for name in timed.older)
+        decisions = proof.variables.decisions(condition)
+        yield ObsoleteMessages(link, decisions, None if stall in system.constants else stall, ages)
+
+
+class _Proof:
+    """The steps as BDDs. The message in question has the variables of its link's head, wherever it is."""
+
+    def __init__(self, system: TransitionSystem, clock: Clock, memory: int) -> None:
+        self._system = system
+        instances = list(_without_deadlines(system, clock))
+        self.variables = Variables(system, instances, memory)
+        self._abstraction = Abstraction(self.variables, open_links=())
+        self._steps = [(system.block_of(step.label).queue, self._abstraction.step(step)) for step in instances]
+        """Each with the link from which it receives."""
+        self._shifts = [] if system.normalizer is None else list(self._abstraction.shifts(system.normalizer()))
+        self._is_message = {link: self._valid_codes(link) for link in self.variables.links}
+
+    def condition(self, link: int) -> Bdd:
+        variables = self.variables
+        variables.begin_task()
+        handlers = [step for source, step in self._steps if source == link]
+        if not handlers or any(step.frozen for step in handlers):
+            return variables.false
+
+        cut_off = (self._abstraction.truth(step.condition) for step in self._system.cut_off if step.block.queue == link)
+        is_cut_off = reduce(or_, cut_off, variables.false)
+        is_accepted = reduce(or_, (step.succeeds | step.fails for step in handlers), is_cut_off)
+        has_effect = reduce(or_, (self._has_effect(step, link) for step in handlers), is_cut_off)
+
+        touched = {cell for step in handlers for cell in step.reads | step.writes}
+        local = touched & variables.bits.keys() - variables.links.keys()
+        local_bits = [bit for cell in local for bit in variables.of(cell)]
+        is_possible = self._is_message[link] & variables.links[link].has_head
+        in_range = variables.conjunction(map(self._abstraction.is_in_range, local))
+        steps = list(self._moves(link, local, in_range))
+
+        hidden = variables.all_but(local_bits)
+        refuses = (is_possible & ~is_accepted).exists(hidden)
+        shifts = [(shift.succeeds, variables.assignment(shift.scalars)) for shift in self._shifts]
+        accepts_all = variables.greatest_stable(in_range & ~refuses, [*steps, *shifts], hidden)
+
+        hidden = variables.all_but([*local_bits, *variables.of(link)])
+        is_ignored = accepts_all & self._is_message[link] & ~(is_possible & has_effect).exists(hidden)
+        shifts = [self._shift_with_message(shift, link) for shift in self._shifts]
+        return variables.greatest_stable(is_ignored, [*steps, *shifts], hidden)
+
+    def _valid_codes(self, link: int) -> Bdd:
+        variables = self.variables
+        carried: Type = self._system.model.networks[self._system.cells[link].variable].carries
+        if not carried.is_numbered or carried.size > _MAX_LISTED_MESSAGES:
+            return variables.true
+
+        bits = variables.of(link)
+        codes = (carried.pack(carried.at(k)) for k in range(carried.size))
+        cubes = ((bit if code >> k & 1 else ~bit for k, bit in enumerate(bits)) for code in codes)
+        return reduce(or_, map(variables.conjunction, cubes))
+
+    def _has_effect(self, step: AbstractStep, link: int) -> Bdd:
+        """Return where a handler does more than to take the message."""
+        changes = list[Bdd]()
+        for cell, bits in step.scalars.items():
+            changes += map(xor, bits, self.variables.of(cell))
+        for effect in step.links.values():
+            changes += [effect.clears, *(slot.is_used for slot in effect.appends)]
+        return step.fails | step.succeeds & reduce(or_, changes, ~step.links[link].pops)
+
+    def _moves(self, link: int, local: set[int], in_range: Bdd) -> Iterator[_Move]:
+        """Yield what the steps that leave the message in transit do to the ``local`` cells."""
+        variables = self.variables
+        # A step that receives from this link takes another message.
+        aside = partial(variables.renamed, cells=[link], source=0, target=SECOND)
+        for source, step in self._steps:
+            written = local & step.scalars.keys()
+            if not written:
+                continue
+            states = step.succeeds & ~step.fails & in_range
+            if source is not None:
+                states &= self._is_message[source]
+            if link in step.links:
+                states &= ~step.links[link].clears
+
+            states = aside(states)
+            pairs = (zip(variables.bits[cell], step.scalars[cell], strict=True) for cell in written)
+            effect = variables.preimage({bit: aside(value) for cell in pairs for bit, value in cell}, states)
+            yield states & effect(in_range), effect
+
+    def _shift_with_message(self, shift: AbstractStep, link: int) -> _Move:
+        if link not in shift.links:
+            return shift.succeeds, self.variables.assignment(shift.scalars)
+        is_possible, bits = shift.links[link].appends[0]
+        return shift.succeeds & is_possible, self.variables.assignment({**shift.scalars, link: bits})
+
+
+def _without_deadlines(system: TransitionSystem, clock: Clock) -> Iterator[Instance]:
+    """Yield the steps as if time could always pass, since its guard reads the whole state.
+
+    The ages of messages and the stalls are left out. So is the count for ``leader_within``, which any step may reset:
+    the next one does so, too.
+    """
+    ignored = {LEADERLESS_TICKS, *(name for links in system.model.networks.values() for name in links.timing)}
+    for instance in system.instances:
+        rule = system.rules[instance.rule]
+        if rule in HORIZONS or clock.stalled_by(rule) is not None:
+            continue
+        updates = {
+            cell: new for cell, new in written_cells(instance).items() if system.cells[cell].variable not in ignored
+        }
+        step = replace(instance, updates=updates, raw_updates=None)
+        yield replace(step, guard=system.terms.true, checks=()) if rule.timing is Timing.TICK else step
