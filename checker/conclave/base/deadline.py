@@ -16,11 +16,12 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from types import FrameType
 
 from conclave.base.errors import UsageError
+from conclave.base.lazy_dataclass import dataclass
 
 
 class Cause(Enum):

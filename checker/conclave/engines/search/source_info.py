@@ -1,7 +1,8 @@
 """What tells whether a checkpoint still belongs to the source of its model."""
 
 import math
-from dataclasses import dataclass
+
+from conclave.base.lazy_dataclass import dataclass
 
 
 @dataclass(frozen=True)

@@ -11,13 +11,13 @@ import dataclasses
 import inspect
 import sys
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property, lru_cache
 from types import MemberDescriptorType
 from typing import Any, ForwardRef
 
 from conclave.base.annotations import own_annotations, own_members
+from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 from conclave.language.diagnostics.source_positions import mistake_here, user_frame
 
@@ -88,7 +88,8 @@ def _user_attributes(cls: type) -> frozenset[str]:
         is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
         for name, value in own_members(base).items():
             code = getattr(getattr(value, "__func__", value), "__code__", None)
-            is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED_FILES
+            is_lazy = getattr(value, "__module__", None) == dataclass.__module__
+            is_generated = is_record and (is_lazy or getattr(code, "co_filename", None) in _GENERATED_FILES)
             is_user_defined[name] = base not in (object, Enum, *BUILTIN_CLASSES) and not is_generated
     return frozenset(name for name in is_user_defined if is_user_defined[name])
 

@@ -6,7 +6,9 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import field
+
+from conclave.base.lazy_dataclass import dataclass
 
 WORK_PER_SECOND = 40_000
 """Roughly, on one slow core."""

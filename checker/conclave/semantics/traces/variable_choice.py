@@ -1,7 +1,8 @@
 """The variables that the reader of a trace wants to see."""
 
 import re
-from dataclasses import dataclass
+
+from conclave.base.lazy_dataclass import dataclass
 
 
 @dataclass(frozen=True)
