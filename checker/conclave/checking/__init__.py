@@ -12,6 +12,7 @@ plan covers. A check goes this way:
    ``second_opinion.py`` has the explorer test the temporal proofs of other engines.
 5. After *violated*, ``shared_counterexamples.py`` lets the run refute further properties, ``shrinking/`` rids it of
    needless faults and steps, and ``saved/`` writes it to a file, or replays such a file in a changed model.
+6. If time or memory runs out, ``weaker.py`` adds the answers for fewer nodes or faults.
 
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 

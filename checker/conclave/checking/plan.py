@@ -9,6 +9,7 @@ The modules of a question are imported when it is needed, since most checks need
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -20,8 +21,11 @@ from conclave.checking.beyond import revision
 from conclave.checking.questions import asks_about_rivals, further_questions
 from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
+from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import is_timed
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
@@ -36,6 +40,7 @@ class Check:
     engine: str
     ask: Ask
     background: Background
+    weaker: WeakerQuestions
     result: Run = field(init=False)
     """The verdicts so far."""
     early_timeouts: dict[str, int] = field(default_factory=dict)
@@ -56,8 +61,9 @@ class Question(NamedTuple):
 
 
 def follow_plan(request: Request, engine: str, ask: Ask) -> Run:
-    with Background(request) as background:
-        check = Check(request, engine, ask, background)
+    weaker = WeakerQuestions(request, lambda smaller: follow_plan(smaller, engine, ask))
+    with Background(request) as background, closing(weaker):
+        check = Check(request, engine, ask, background, weaker)
         if _has_bounds_to_pass(check) and engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
             with asking(_BEYOND):
                 revision.start_first_walks(request, background)
@@ -89,15 +95,22 @@ def _as_given(check: Check) -> Run:
         if request.on_partial_result is not None:
             request.on_partial_result(result)
 
+    def watch(progress: Progress) -> None:
+        check.weaker.watch(progress)
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+    watched = replace(request, on_progress=watch) if _may_weaken(check) else request
     try:
         with time_limit(request.deadline):
-            result = check.ask(replace(request, on_partial_result=keep), check.engine)
+            result = check.ask(replace(watched, on_partial_result=keep), check.engine)
             result = with_skipped_properties(request, check.engine, result)
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, check.engine, stop_with_remedy(problem.cause, problem), partial_results)
     except MemoryError:
         result = all_unknown(request, check.engine, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
 
+    check.weaker.pause()
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     return Checker.of(result.model).explain_growth(result)
 
@@ -161,10 +174,16 @@ def _may_have_rivals(check: Check) -> bool:
     return check.engine == AUTO and asks_about_rivals(check.request)
 
 
+def _may_weaken(check: Check) -> bool:
+    request = check.request
+    is_plain_search = check.engine in (AUTO, EXPLORER) and not request.options
+    return request.is_single and is_plain_search and Traits.of(request.model).has_editable_rules
+
+
 _BEYOND = "beyond the horizon"
 
 PLAN = (
-    # Do the properties hold in the model as it is bound?
+    # Do the properties hold in the model as it is bound? The default engine may answer by ``beyond/counted_first.py``.
     Question("as given", lambda _: True, _as_given),
     # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
     Question("second opinion", lambda check: check.engine != EXPLORER, _second_opinion),
@@ -176,4 +195,6 @@ PLAN = (
     Question("starved timeouts", lambda check: is_timed(check.request.model), _starved_timeouts),
     # Do the invariants of a synchronous model hold if several nodes become candidates at once?
     Question("competing candidates", _may_have_rivals, _competing_candidates),
+    # If time or memory has run out, what is the answer with fewer nodes or faults?
+    Question(WEAKER, _may_weaken, lambda check: check.weaker.added_to(check.result)),
 )

@@ -106,7 +106,7 @@ def check(
         bound, name, names, max_bytes, deadline, threads=threads, options=options or {}, is_bounded=is_bounded
     )
 
-    result = with_idle_parameters(run_engine(request, engine))
+    result = with_idle_parameters(run_engine(replace(request, is_single=True), engine))
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     return replace(result, notes=(*result.notes, *_notes_on_where(bound)))

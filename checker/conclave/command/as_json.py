@@ -127,6 +127,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
 
     if verdict.reason:
         data["reason"] = verdict.reason
+    if verdict.weaker:
+        data["weaker"] = [answer._asdict() for answer in verdict.weaker]
     if verdict.failed_proof is not None:
         data["failed_proof"] = _failed_proof_as_dict(verdict.failed_proof)
     if verdict.beyond:

@@ -177,6 +177,8 @@ def _check(args: argparse.Namespace) -> int:
             is_bounded=args.bounded,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
+            is_single=True,
+            is_interactive=not args.json,
             may_fork=True,
         )
         result = with_idle_parameters(run_engine(request, args.engine or AUTO))

@@ -19,7 +19,7 @@ from conclave.base.deadline import Deadline, GaveUp, OutOfTime, check_deadlines,
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.log import Entry, asking, new_entry, record, recording
+from conclave.checking.asking.log import Entry, new_entry, record, recording
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -63,7 +63,7 @@ class Process:
         from conclave.checking.serialization import to_bytes
 
         def serve(channel: Channel) -> None:
-            with recording() as entries, asking(entry.question):
+            with recording() as entries:
                 for value in work():
                     channel.send((entries, to_bytes(value)))
                     entries.clear()
@@ -86,7 +86,7 @@ class Process:
             for entries, data in self.worker.messages():
                 self.values.append(from_bytes(data, lambda: resized(self._model, {})))
                 for entry in entries:
-                    record(replace(entry, is_in_background=True))
+                    record(replace(entry, question=self._entry.question, is_in_background=True))
 
     def wait(self) -> None:
         """Collect until the work ends. Raises like ``check_deadlines``."""

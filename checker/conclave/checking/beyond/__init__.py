@@ -10,5 +10,6 @@ in which terms grow forever, so such verdicts are tested on two copies of the mo
   violations. ``induction.py`` proves that a loop with growing numbers repeats forever, and ``findings.py`` makes a
   verdict of a run, unless that is due to the end of a range (``choices.py``, ``constant_bounds.py``).
 
-Start with ``revision.py``, the entry point, then read ``look.py``.
+Start with ``revision.py``, the entry point, then read ``look.py``. For a large model with durations, the default
+engine tries the counted model before the bounded one has ended (``counted_first.py``).
 """

@@ -88,6 +88,7 @@ class CountedCopy:
         model = bounded.model
         self._model = model
         self._names = sorted(names)
+        self._known = bounded.counted
         self._temporal = temporal
         self._slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
 
@@ -102,11 +103,19 @@ class CountedCopy:
         self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
         self.may_cover = is_exact and self._widest in self._spreads
 
+    def widest_model(self) -> Model:
+        return self._with_spread(self._widest)
+
     def start(self, request: Request, background: Background) -> None:
         with suppress(ModelMistake):
             background.start_search(self._question(request, self._spreads[0], self._names), check_with_sizing)
 
     def check(self, request: Request, background: Background) -> Counted:
+        if self._known is not None:
+            run = replace(self._known, verdicts=tuple(v for v in self._known.verdicts if v.property in self._names))
+            question = self._question(request, self._widest, self._names)
+            return _with_results(self.blank, _without_needless_faults(question, run), is_widest=True)
+
         found = self.blank
         for spread in self._spreads:
             try:
@@ -123,10 +132,13 @@ class CountedCopy:
                 break
         return found
 
+    def _with_spread(self, spread: int) -> Model:
+        sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
+        return resized(self._model, sizes)
+
     def _question(self, request: Request, spread: int, names: Collection[str]) -> Request:
         """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
-        sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
-        question = follow_up(request, resized(self._model, sizes), names, self._max_states)
+        question = follow_up(request, self._with_spread(spread), names, self._max_states)
         return replace(question, budget=Budget(has_many_states=True))
 
     def _explore(self, request: Request, spread: int, background: Background) -> Run | None:

@@ -51,7 +51,8 @@ def start_counted_search(request: Request, of_states: Run, background: Backgroun
     """Search the counted copy while the temporal properties of the bounded model are being decided."""
     temporal = [prop.name for prop, _ in request.selection.temporal]
     names = _names_to_test(request, of_states)
-    if not names or not temporal or of_states.violated:  # a violation mostly refutes the temporal properties, too
+    # A violation mostly refutes the temporal properties, too.
+    if not names or not temporal or of_states.violated or of_states.counted is not None:
         return
     from conclave.checking.beyond.counting import counted_copy
 

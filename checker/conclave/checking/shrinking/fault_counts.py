@@ -5,30 +5,15 @@ from collections import Counter
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
+from conclave.checking.shrinking.fault_kinds import kind_of
 from conclave.checking.shrinking.variants import Variant
-from conclave.language.faults.fault_bounds import budget_parameter
-from conclave.language.model import Model, Rule, RuleAction
-from conclave.language.params import UNLIMITED, Parameter
+from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.trace import Trace
 
 _ENDLESS = sys.maxsize
 """The count of a fault in a loop."""
-
-
-def kind_of(model: Model, rule: Rule) -> str:
-    """Return the parameter that limits a fault, or else the name of its rule."""
-    if rule.name.startswith("crash_in_") and belongs_to_environment(rule):  # an actor crashes within a step
-        return "crashes"
-    if rule.network is None:
-        return rule.bound or budget_parameter(rule.name, model.declared_parameters) or rule.name
-    name = "losses" if rule.action is RuleAction.LOSE else "duplicates"
-    declared = getattr(model.declared_variables.get(rule.network), name, None)
-    if isinstance(declared, Parameter):
-        return declared.name
-    return name if model.parameters.get(name) == getattr(model.networks[rule.network], name) else rule.name
 
 
 def count_faults(trace: Trace) -> Counter[str]:

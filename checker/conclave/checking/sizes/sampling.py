@@ -3,16 +3,30 @@
 It only saves searches: the engine still has to show that the sizes suffice.
 """
 
+from collections import defaultdict
+from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from itertools import islice
 from random import Random
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.bytecode import is_user_class
-from conclave.language.data.sizes import INITIAL_SIZE, INTERPRETER_CAPACITY, Overflow, open_sizes, resized
+from conclave.language.data.sizes import (
+    INITIAL_SIZE,
+    INTERPRETER_CAPACITY,
+    Overflow,
+    open_sizes,
+    resized,
+    with_large_sizes,
+)
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
+from conclave.language.steps import Message
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
@@ -22,6 +36,9 @@ _RUNS = 6
 _RUN_LENGTH = 80
 _BRIEF_RUNS = 2
 _BRIEF_RUN_LENGTH = 20
+"""The explorer samples briefly, since an overflow costs it only a compilation, and ``bdd`` its slowest encoding."""
+_TIMED_RUN_LENGTH = 150
+"""Enough for an election among five nodes and ten heartbeats with their replies."""
 _MAX_SIZE = 16
 """A size that needs more may well grow forever, which the search for sizes has to find out."""
 
@@ -38,6 +55,45 @@ def with_room_for_nodes(model: Model) -> Model:
     with suppress(ModelMistake):  # a message has only so many bits
         model = resized(model, lists) if lists else model
     return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1)
+
+
+def backlog_of_stalls(model: Model) -> dict[str, int]:
+    """Guess how many messages pile up on a link of each network while it is slow, or its receiver is paused.
+
+    Random runs rarely stall a link for long, so this counts what a run without faults sends in that time.
+    """
+    clock = clock_of(model)
+    if clock is None or not any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or not may_interpret_first(model):
+        return {}
+
+    stall = clock.longest_stall + clock.latency
+    times = defaultdict[object, list[int]](list)
+    backlog: dict[str, int] = {}
+    with suppress(ModelFault, ModelMistake):  # the engine reports these in its own way
+        for now, message in _timed_messages(with_large_sizes(model), ticks=2 * stall):
+            link = times[message.network, message.source, message.target]
+            link.append(now)
+            waiting = sum(now - sent <= stall for sent in link)
+            backlog[message.network] = max(backlog.get(message.network, 0), min(waiting, _MAX_SIZE))
+    return backlog
+
+
+def _timed_messages(model: Model, ticks: int) -> Iterator[tuple[int, Message]]:
+    """Yield the messages of a run without faults, each with its tick. Deliveries come first, so that ties are rare."""
+    interpreter = Interpreter(model)
+    rules = sorted((rule for rule in model.rules if rule.kind is not RuleKind.FAULT), key=lambda rule: not rule.network)
+    passing = {rule.name for rule in rules if rule.timing is Timing.TICK}
+    state = random_initial_state(model, Random(0))
+    now = 0
+    for _ in range(_TIMED_RUN_LENGTH):
+        check_deadlines()
+        outcomes = map(partial(interpreter.perform, state), interpreter.steps(state, rules))
+        outcome = next(filter(None, outcomes), None)
+        if outcome is None or outcome.state is None or now > ticks:
+            return
+        state = outcome.state
+        now += outcome.step.rule in passing
+        yield from ((now, message) for message in outcome.sent)
 
 
 def with_sampled_sizes(model: Model, runs: int = _RUNS, length: int = _RUN_LENGTH, max_size: int = _MAX_SIZE) -> Model:

@@ -16,7 +16,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.sizes.growth_text import describe_growth
-from conclave.checking.sizes.sampling import with_room_for_nodes, with_sampled_sizes
+from conclave.checking.sizes.sampling import backlog_of_stalls, with_room_for_nodes, with_sampled_sizes
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.sizes import (
@@ -48,13 +48,15 @@ MAX_VALUE = 1 << 24
 """The largest value of any other size."""
 
 _PROBE_STATES = 500_000
-"""Number of states searched for violations once the state space is known to be infinite."""
+"""Searched for violations once the states are known not to end. More would delay the advice on what grows."""
 _PROBE_ROUNDS = 2
-"""How often the sizes are enlarged for such a search."""
+"""How often the sizes are enlarged for such a search. Each round costs a slower compilation."""
 _SIZING_STATES = 3_000_000
-"""State limit of a search that only determines sizes."""
+"""State limit of a search that only determines sizes, for which the user waits a few seconds at most."""
 _FIRST_CAPACITY = 8
-"""The capacity of a FIFO link with which partial-order reduction starts, and the explorer at most."""
+"""The capacity of a FIFO link with which partial-order reduction starts, and the explorer at most. With less,
+most models that retry overflow, and are compiled twice.
+"""
 _FIRST_SLOTS = 80
 """The explorer starts with shorter links if they would hold more messages than this in all. With many nodes, each
 further slot multiplies the states that it finds until a link that grows forever is full.
@@ -186,9 +188,16 @@ class _SizeSearch:
         return self._search_or_equalize(model)
 
     def _with_guessed_sizes(self, model: Model) -> Model:
+        backlog = {}
         with suppress(GaveUp), interruptible(self._request.deadline):
             model = with_room_for_nodes(model)
+            if _unsized_links(model):
+                backlog = backlog_of_stalls(model)
+
         capacities = _guess_capacities(model)
+        for size, value in open_sizes(model).items():
+            if size.name in _unsized_links(model) and backlog.get(size.name, 0) > capacities.get(size.name, value):
+                capacities[size.name] = _round_up(model, size, backlog[size.name])
         return resized(model, capacities) if capacities else model
 
     def _enlarge_until_enough(self, result: Run) -> Run:
@@ -345,7 +354,7 @@ def _guess_capacities(model: Model) -> dict[str, int]:
     Few algorithms get along with one message on a link, and each overflow costs a compilation.
     """
     guess = {}
-    for name in fifo_networks(model) & _values(model).keys() - size_overrides(model).keys():
+    for name in _unsized_links(model):
         links = model.networks[name]
         fitting = _LINK_BITS // max(1, links.carries.bits)
         share = _FIRST_SLOTS // max(1, perm(links.node.size, 2))
@@ -354,6 +363,10 @@ def _guess_capacities(model: Model) -> dict[str, int]:
         elif size_overrides(model):  # as after any overflow; see ``_search_larger``
             guess[name] = INITIAL_SIZE
     return guess
+
+
+def _unsized_links(model: Model) -> set[str]:
+    return {name for name in fifo_networks(model) if name in _values(model) and name not in size_overrides(model)}
 
 
 def _values(model: Model) -> dict[str, int]:

@@ -71,7 +71,7 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         budget = max(budgets.values())
         question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
-        if same and not _may_wait_for_counting(request.model):  # the proof may come from the counted copy
+        if same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
             found = _look_beyond(question, same[0], look)
         else:
             found = search_starvation(question, ask)
@@ -142,10 +142,10 @@ def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budge
     if request.is_bounded or not is_cut:
         return True
     is_counted = any(proof.property in result.proved_beyond for proof in proofs)
-    return is_counted and budget == budget_of(request.model) and not _may_wait_for_counting(request.model)
+    return is_counted and budget == budget_of(request.model) and not may_wait_for_counting(request.model)
 
 
-def _may_wait_for_counting(model: Model) -> bool:
+def may_wait_for_counting(model: Model) -> bool:
     """In the counted copy, a step that only counts has no effect, and no timeout waits for it. A delivery has one."""
     own = (rule for rule in model.rules if rule.network is None and not belongs_to_environment(rule))
     return any(rule.delays_timeouts or rule.timing is Timing.PROMPT for rule in own)

@@ -29,6 +29,7 @@ from conclave.language.steps import Step
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
+from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress, RateMeter
@@ -434,4 +435,6 @@ class _Monitor:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach
-        return replace(progress, is_promising=is_promising)
+        has_horizon = bool(exploration.system.horizon) and exploration.persistent is None
+        is_at_horizon = has_horizon and bool(search.enabled[-len(HORIZONS) :].any())
+        return replace(progress, is_promising=is_promising, is_at_horizon=is_at_horizon)

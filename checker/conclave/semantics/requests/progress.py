@@ -47,6 +47,8 @@ class Progress:
     """The explorer's forecast of its total time."""
     will_fit: bool = True
     """False if the explorer's states will probably not fit into memory."""
+    is_at_horizon: bool = False
+    """Whether a search in memory has found a state in which a bound cuts off a step."""
     runs: int = 0
     """The number of live runs that have ended."""
     swept: str | None = None

@@ -98,6 +98,10 @@ class Request:
     max_states: int | None = None
     """Approximate number of states after which the explorer stops."""
     budget: Budget = field(default_factory=Budget, compare=False)
+    is_single: bool = False
+    """Whether the user has asked for this check alone. No suite or table then compares its states with others."""
+    is_interactive: bool = False
+    """Whether somebody waits at a terminal, and wants to mend a violation rather than wait for the other verdicts."""
     may_fork: bool = False
     """Whether other processes may answer later questions of the plan ahead of their turn."""
 

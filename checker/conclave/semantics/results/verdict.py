@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from conclave.semantics.results.failed_proof import FailedProof
     from conclave.semantics.results.outage import Failover, Outage
     from conclave.semantics.results.probabilistic_results import Chances
+    from conclave.semantics.results.weaker import WeakerAnswer
 
 
 class Outcome(Enum):
@@ -147,6 +148,8 @@ class Verdict:
     """If the explorer finds that a model with durations recovers, how long that takes at worst."""
     is_proved_beyond: bool = False
     """Whether a second proof covers the runs beyond the horizon."""
+    weaker: tuple[WeakerAnswer, ...] = ()
+    """If time or memory ran out, the strongest answers with fewer nodes or faults."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -469,6 +472,8 @@ class Run:
     """The properties whose verdicts have been tested beyond the horizon already."""
     proved_beyond: frozenset[str] = frozenset()
     """Those of them that hold in all runs if the bounded numbers are counters."""
+    counted: Run | None = None
+    """A complete search with such counters, which the engine passes on to the look beyond the horizon."""
     is_cut_short: bool = False
     """Whether a search behind the verdicts ran out of time or memory, so that with more they might say more."""
     has_no_live_leader: bool = False

@@ -19,6 +19,7 @@ from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
 from conclave.checking.verdicts.unknown import with_memory_note
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
@@ -43,14 +44,22 @@ class AutoEngine(Engine):
         if too_many_initial(request.model):
             return _check_with_solvers(request)
         if request.threads == 1:
-            return check_with_open_sizes(request, EXPLORER)
+            return _search(request)
         if request.memory < _MIN_BYTES:
             return _search_alone(request)
         return Portfolio(request).check(_search_and_look)
 
 
+def _search(request: Request) -> Run:
+    if not request.is_single or request.is_bounded or clock_of(request.model) is None:
+        return check_with_open_sizes(request, EXPLORER)
+    from conclave.checking.beyond.counted_first import CountedFirst
+
+    return CountedFirst(request, lambda question: check_with_open_sizes(question, EXPLORER)).check()
+
+
 def _search_alone(request: Request) -> Run:
-    result = check_with_open_sizes(request, EXPLORER)
+    result = _search(request)
     if not result.lacked_resources:
         return result
     return with_memory_note(result, request, f"the other engines, which join from {_MIN_BYTES >> 20} MB on")
@@ -58,7 +67,7 @@ def _search_alone(request: Request) -> Run:
 
 def _search_and_look(request: Request) -> Run:
     """If the states do not end, look beyond them at once: that may leave nothing to do for the other engines."""
-    result = check_with_open_sizes(request, EXPLORER)
+    result = _search(request)
     if not has_endless_states(result):
         return result
     with Background(request) as background:

@@ -47,6 +47,11 @@ if TYPE_CHECKING:
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
 ENDLESS_PATIENCE_SECONDS = 10.0
 """Without a time limit, the provers get this long if the states do not end. The remedy for that must not wait long."""
+STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
+_SECONDS_AFTER_VIOLATION = 20.0
+"""With less, the other engines would not get their first turns at the remaining properties."""
+_LONG_SEARCH_SECONDS = 60.0
+"""A search that expects to end sooner goes on after a violation, since it decides all the rest."""
 _RESERVED_SECONDS = 5.0
 _RESERVED_SHARE = 0.08
 """The end of a time limit is kept for the tests beyond the horizon or the timing, without which a proof is lost."""
@@ -317,6 +322,8 @@ class Portfolio:
             return None  # the explorer stops by itself once it has the clearest counterexample
         if (self._answers or self._verdicts) and not undecided:
             return ALL_DECIDED
+        if self._is_violation_enough():
+            return STOPPED_AT_VIOLATION
         if self._progress.will_fit:
             return None
 
@@ -326,6 +333,14 @@ class Portfolio:
         if any(entrant.is_promising for entrant in self._race.useful):
             return None
         return TOO_MANY_STATES if self._answers and undecided == {NO_MODEL_ERROR.name} else None
+
+    def _is_violation_enough(self) -> bool:
+        """Return whether a user who has a counterexample would have to wait long for the other verdicts."""
+        if not self._request.is_interactive or self._request.deadline.seconds is not None:
+            return False
+        is_refuted = bool(self._progress.violated) or any(one.outcome is Outcome.VIOLATED for one in self._answers)
+        is_long = self._race.explorer.expected_seconds > _LONG_SEARCH_SECONDS
+        return is_refuted and is_long and self._deadline.elapsed > _SECONDS_AFTER_VIOLATION
 
     def _is_rest_reserved(self) -> bool:
         limit = self._request.deadline

@@ -1,0 +1,96 @@
+"""Lets the counted copy answer in place of a large model with durations.
+
+Timers keep the terms of the nodes close together. So the copy mostly reaches no horizon, and has the states of one
+term, which the bounded model repeats for each. If all properties hold in it, nothing is left to ask. The search of the
+bounded model waits meanwhile, and goes on as soon as the copy reaches a horizon or a violation.
+"""
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import ModelMistake
+from conclave.checking.asking.log import asking
+from conclave.checking.timing.starvation import may_wait_for_counting
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run
+
+_LARGE = 200_000
+"""Finding so many states takes less time than compiling the copy. A draft with a bug rarely has more."""
+
+
+class _Answered(BaseException):
+    """Ends the search of the bounded model."""
+
+    def __init__(self, result: Run) -> None:
+        self.result = result
+
+
+class _Unsuitable(BaseException):
+    """Ends the search of the copy."""
+
+
+class CountedFirst:
+    def __init__(self, request: Request, search: Callable[[Request], Run]) -> None:
+        self._request = request
+        self._search = search
+        self._is_tried = False
+        self._counted: Run | None = None
+
+    def check(self) -> Run:
+        try:
+            result = self._search(replace(self._request, on_progress=self._watch, on_partial_result=self._take_states))
+        except _Answered as answered:
+            return answered.result
+        return replace(result, counted=self._counted)
+
+    def _watch(self, progress: Progress) -> None:
+        if self._request.on_progress is not None:
+            self._request.on_progress(progress)
+        if progress.states > _LARGE and not progress.violated and not progress.has_all_states:
+            self._try_copy()
+
+    def _take_states(self, result: Run) -> None:
+        """The search may have ended between two reports."""
+        if result.figures is not None and result.figures.states > _LARGE and result.holds:
+            self._try_copy()
+        if self._request.on_partial_result is not None:
+            self._request.on_partial_result(replace(result, counted=self._counted))
+
+    def _try_copy(self) -> None:
+        from conclave.checking.beyond.counting import counted_copy
+
+        request = self._request
+        if self._is_tried or request.deadline.remaining == 0:
+            return
+        self._is_tried = True
+        copy = counted_copy(request, Run(request.model, request.name, {}, ()), request.selection.names)
+        # A Range that the copy replaces may be too small for the bound, which is an error of the bounded model alone.
+        if copy is None or not copy.blank.is_exact or copy.blank.ranges or may_wait_for_counting(request.model):
+            return
+
+        quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
+        with suppress(ModelMistake, _Unsuitable), asking("with counters"):
+            found = self._search(replace(quiet, model=copy.widest_model(), budget=Budget(has_many_states=True)))
+            if _stands_for_model(found):
+                note = f"checked without the bound, with {copy.blank.names} as a Counter"
+                raise _Answered(replace(found, model=request.model, sizes=(), notes=(*found.notes, note)))
+            if found.interrupted:
+                raise KeyboardInterrupt
+            if all(verdict.is_final and not verdict.horizon for verdict in found.verdicts):
+                self._counted = found
+
+    def _watch_copy(self, progress: Progress) -> None:
+        if progress.is_at_horizon or progress.violated:
+            raise _Unsuitable
+        if self._request.on_progress is not None:
+            self._request.on_progress(progress)
+
+
+def _stands_for_model(found: Run) -> bool:
+    """Each property has to hold in all runs, unless no time is left for the bounded model either."""
+    decided = (verdict for verdict in found.verdicts if verdict.cause not in (Cause.TIME, Cause.INTERRUPT))
+    return all(verdict.is_proof and not verdict.horizon for verdict in decided)
