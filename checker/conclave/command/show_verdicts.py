@@ -16,6 +16,7 @@ from conclave.semantics.results.election_properties import (
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.weaker import describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
 _PLACES = {Outcome.MODEL_ERROR: -1, Outcome.VIOLATED: 1, Outcome.UNKNOWN: 2, Outcome.HOLDS: 3}
@@ -39,6 +40,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if verdict.outcome is Outcome.UNKNOWN:
             unknown.setdefault(verdict.reason, []).append(verdict.property)
     below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
+    below |= {verdict.reason: unknown[verdict.reason] for verdict in verdicts if verdict.weaker}
 
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
@@ -46,6 +48,8 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if verdict.property in folded:
             continue
         status = colorize(verdict.outcome.value, verdict.outcome)
+        if verdict.weaker:
+            status += f"; {describe_weaker(verdict.weaker)}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
             status += _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict)
         if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model

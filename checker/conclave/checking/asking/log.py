@@ -62,14 +62,17 @@ def record(entry: Entry) -> None:
 
 @contextmanager
 def logged(engine: str, model: Model) -> Iterator[Entry]:
-    """Record the time of the block, which fills in the answer."""
+    """Record the time of the block, which fills in the answer. A question within it has its own time."""
     entry = new_entry(engine, model)
     record(entry)
+    log = _LOG.get([])
+    earlier = len(log)
     started = time.perf_counter()
     try:
         yield entry
     finally:
-        entry.seconds = time.perf_counter() - started
+        within = sum(other.seconds for other in log[earlier:] if not other.is_in_background)
+        entry.seconds = time.perf_counter() - started - within
 
 
 def call_engine(request: Request, engine: str) -> Run:

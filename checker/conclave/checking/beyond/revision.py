@@ -31,11 +31,14 @@ def may_look_beyond(request: Request) -> bool:
     return not request.is_bounded and Traits.of(request.model).has_editable_rules
 
 
-def revise_beyond_horizon(request: Request, result: Run, background: Background, is_brief: bool = False) -> Run:
+def revise_beyond_horizon(
+    request: Request, result: Run, background: Background | None = None, is_brief: bool = False
+) -> Run:
     """Test what holds up to the horizon on runs beyond it. ``is_brief``: an earlier question allows a brief sample."""
     names = _names_to_test(request, result)
     if not names or not may_look_beyond(request):
         return result
+    background = background or Background(replace(request, may_fork=False))
     marked = replace(result, looked_beyond=result.looked_beyond.union(names))
     return _without_refuted_certificates(result, _look_beyond(request, marked, names, background, is_brief))
 

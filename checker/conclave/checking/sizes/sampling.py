@@ -23,8 +23,8 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
-from conclave.language.steps import Message
 from conclave.language.rules import RuleKind, Timing
+from conclave.language.steps import Message
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.compiler.checks import may_interpret_first

@@ -13,7 +13,6 @@ from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS, BoundedSearchEngine
-from conclave.checking.asking.background import Background
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
@@ -70,8 +69,7 @@ def _search_and_look(request: Request) -> Run:
     result = _search(request)
     if not has_endless_states(result):
         return result
-    with Background(request) as background:
-        return revise_beyond_horizon(request, result, background)
+    return revise_beyond_horizon(request, result)
 
 
 def _check_with_solvers(request: Request) -> Run:
