@@ -23,6 +23,7 @@ from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import is_timed
+from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.progress import Progress
@@ -62,7 +63,7 @@ class Question(NamedTuple):
 
 def follow_plan(request: Request, engine: str, ask: Ask) -> Run:
     weaker = WeakerQuestions(request, lambda smaller: follow_plan(smaller, engine, ask))
-    with Background(request) as background, closing(weaker):
+    with Background(request) as background, closing(weaker), reusing_systems():
         check = Check(request, engine, ask, background, weaker)
         if _has_bounds_to_pass(check) and engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
             with asking(_BEYOND):

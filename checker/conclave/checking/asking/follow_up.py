@@ -53,6 +53,8 @@ def with_grace(deadline: Deadline) -> Deadline:
 
 def with_sizes_of(earlier: Model, model: Model) -> Model:
     """Start a variant with the sizes that an earlier search has needed. Each overflow would cost a compilation."""
+    if not size_overrides(earlier):
+        return model
     with suppress(ModelMistake):  # the variant may have larger messages
         return resized(model, size_overrides(earlier))
     return model

@@ -112,9 +112,9 @@ class CountedCopy:
 
     def check(self, request: Request, background: Background) -> Counted:
         if self._known is not None:
-            run = replace(self._known, verdicts=tuple(v for v in self._known.verdicts if v.property in self._names))
+            known = replace(self._known, verdicts=tuple(v for v in self._known.verdicts if v.property in self._names))
             question = self._question(request, self._widest, self._names)
-            return _with_results(self.blank, _without_needless_faults(question, run), is_widest=True)
+            return _with_results(self.blank, _without_needless_faults(question, known), is_widest=True)
 
         found = self.blank
         for spread in self._spreads:

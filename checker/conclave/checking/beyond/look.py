@@ -21,6 +21,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
+from conclave.checking.beyond.chance import without_unsupported_chances
 from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift
@@ -36,6 +37,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.widened_model import embed_state, has_within
@@ -86,6 +88,13 @@ def look_beyond(result: Run, sample: Sample, counted: Counted, background: Backg
 
     verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
     return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
+
+
+def walk_beyond(result: Run, names: Collection[str]) -> Run:
+    """Like ``look_beyond``, for verdicts that come from no plan, and so from no counted copy."""
+    sample = Sample(tuple(names), {}, is_brief=not has_within(result.model))
+    revised = look_beyond(result, sample, Counted(), Background(Request(result.model)))
+    return without_unsupported_chances(revised, Counted())
 
 
 def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:

@@ -19,7 +19,8 @@ from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
-from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
+from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
+from conclave.checking.shrinking.fault_kinds import kind_of
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.semantics.interpreter.subject import Traits

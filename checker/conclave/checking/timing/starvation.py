@@ -89,7 +89,8 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
 def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     """Search all runs for one that starves a timeout, or else a sample. Return None if the time ends."""
     name = NO_STARVED_TIMEOUT.name
-    search = follow_up(request, resized(request.model, {LASTING_FAULTS: 1}), [name], _MAX_STATES)
+    model = resized(request.model, {LASTING_FAULTS: 1}) if fairness_for_starvation(request.model) else request.model
+    search = follow_up(request, model, [name], _MAX_STATES)
     search = replace(search, deadline=with_grace(request.deadline))
     with suppress(GaveUp, MemoryError, ModelMistake), time_limit(search.deadline):  # a prover may accept a larger model
         found = ask(search, EXPLORER).verdict(name)

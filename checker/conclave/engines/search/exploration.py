@@ -28,6 +28,7 @@ from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.reuse import keep_system, kept_system
 from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.subject import Traits
@@ -291,11 +292,15 @@ def compile_for_search(
     """Compile the model within the limits of the request. Raises like ``explore``."""
     model = request.model
     require_enumerable_initial(model)
+    if may_prune and (kept := kept_system(model, properties)):
+        return kept
 
     with interruptible(request.deadline):
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
         with compile_limits(model, compile_system, request.deadline):
-            return compile_system(model, on_rule=_compile_reporter(request), meter=meter)
+            system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
+    keep_system(system)
+    return system
 
 
 def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.beyond.look import look_beyond
+from conclave.checking.beyond.look import walk_beyond
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
 from conclave.regression.comparing.difference import EnterTree
@@ -21,7 +21,7 @@ def violations_beyond(request: Request, horizon: Sequence[Limit]) -> Run:
     names = sorted(request.selection.names)
     extent = Extent(Method.NONE, limits=tuple(horizon))
     unknown = tuple(Verdict(name, Outcome.UNKNOWN, "", SIMULATE, cause=Cause.HORIZON, extent=extent) for name in names)
-    return call_on_large_stack(lambda: look_beyond(Run(request.model, request.name, {}, unknown), names))
+    return call_on_large_stack(lambda: walk_beyond(Run(request.model, request.name, {}, unknown), names))
 
 
 def with_runs_of(other: Run, in_other: EnterTree, own: Run, in_own: EnterTree) -> Run:

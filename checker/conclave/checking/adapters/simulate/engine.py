@@ -31,6 +31,7 @@ class SimulateEngine(Engine):
     def check(self, request: Request) -> Run:
         from conclave.checking.adapters.simulate.simulation import Simulation
         from conclave.semantics.compiler.compile import compile_model
+        from conclave.semantics.compiler.reuse import kept_system
         from conclave.semantics.native.compiled import compile_native
 
         model = request.model
@@ -43,7 +44,7 @@ class SimulateEngine(Engine):
 
         try:
             with interruptible(request.deadline):
-                system = compile_model(model, list(chosen.states))
+                system = kept_system(model, chosen.states) or compile_model(model, list(chosen.states))
                 native = compile_native(system)
                 simulation = Simulation(request, native)
         except GaveUp as problem:

@@ -1,0 +1,119 @@
+"""The plan asks nothing twice, and its shortcuts change no verdict."""
+
+import json
+from collections import Counter
+from random import Random
+
+import pytest
+
+from conclave.checking.asking.log import recording
+from conclave.checking.beyond import compiled_runs, counted_first, look
+from conclave.checking.run_engine import run_engine
+from conclave.command.main import main
+from conclave.semantics.compiler.compile import Compiler
+from conclave.semantics.requests.request import Request
+from tests.checking.beyond.elections import SOURCE, election_blanks
+from tests.language.own_names import define
+
+TIMEOUTS = ("@timeout(i=Election.Node, random=True)", "@timeout(i=Election.Node, after=(2, 3), random=True)")
+
+
+def seeds(default, more):
+    return [*range(default), *(pytest.param(seed, marks=pytest.mark.middle) for seed in range(default, more))]
+
+
+def timed_election(seed, timeout, **given):
+    random = Random(seed)
+    source = SOURCE.replace("@rule(i=Election.Node, fair={fair!r})", timeout)
+    blanks = election_blanks(random) | {"term": "int", "bound": "within(self.term[i] < 2)"} | given
+    return define(source.format(**blanks))["Generated"](n=2, crashes=seed // 2 % 2)
+
+
+def outcomes(result):
+    return {verdict.property: verdict.outcome for verdict in result.verdicts}
+
+
+@pytest.fixture(autouse=True)
+def few_walks(monkeypatch):
+    for name in ("_WORK", "_WORK_FOR_COUNTERS", "_SETTLING_WORK"):
+        monkeypatch.setattr(look, name, 1_000)
+    monkeypatch.setattr(compiled_runs, "_STEPS", 5_000)
+
+
+@pytest.mark.parametrize("seed", seeds(2, 8))
+def test_nothing_is_asked_or_compiled_twice(seed, monkeypatch):
+    compiled = Counter()
+    system = Compiler.system
+
+    def count(compiler, *arguments):
+        compiled[repr(compiler.model.parameters), len(compiler.model.rules)] += 1
+        return system(compiler, *arguments)
+
+    monkeypatch.setattr(Compiler, "system", count)
+    properties = ["uniqueness"] if seed % 3 == 1 else []
+    with recording() as log:
+        run_engine(Request(timed_election(seed, TIMEOUTS[seed % 2]), properties=properties, threads=1))
+
+    asked = Counter(repr((entry.question, entry.engine, entry.parameters, entry.sizes)) for entry in log)
+    assert len(asked) > 1 or seed > 1
+    assert {*asked.values()} == {*compiled.values()} == {1}
+
+    found = [entry for entry in log if entry.question == "as given"][-1].sizes
+    later = [entry for entry in log if entry.question != "as given"]
+    assert all(entry.sizes[name] >= value for entry in later for name, value in found.items())
+
+
+@pytest.mark.parametrize("seed", seeds(0, 3))
+def test_searches_in_the_background_change_no_verdict(seed):
+    model = timed_election(seed, TIMEOUTS[0])
+    with recording() as log:
+        ahead = run_engine(Request(model, threads=2, may_fork=True))
+    plain = run_engine(Request(model, threads=2))
+    assert any(entry.is_in_background and entry.question == "more early timeouts" for entry in log)
+    assert [(v.outcome, v.scope) for v in ahead.verdicts] == [(v.outcome, v.scope) for v in plain.verdicts]
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("seed", seeds(1, 6))
+def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
+    monkeypatch.setattr(counted_first, "_LARGE", 0)
+    patient = {"impatient": "self.lacks_leader(i)", "waits": "True", "resigns": "False", "grants": "True"}
+    model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else patient))
+    with recording() as log:
+        first = run_engine(Request(model, threads=1, is_single=True), "auto")
+    assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))
+    if seed == 0:
+        assert [entry.question for entry in log] == ["as given", "with counters"]
+        assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
+
+
+BEATS = """
+from conclave import *
+
+class Beats(Model):
+    Node = Range(2)
+    net = Network(Node, carries=bool)
+
+    @timeout(after={period})
+    def beat(self):
+        self.net.send(0, 1, True)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        pass
+"""
+
+
+@pytest.mark.parametrize(("period", "stall"), [(1, 9), (1, 14), (2, 21)])
+def test_links_start_with_room_for_a_stall(period, stall):
+    model = define(BEATS.format(period=period))["Beats"](longest_stall=stall)
+    with recording() as log:
+        assert run_engine(Request(model)).holds
+    assert [entry.sizes for entry in log if entry.question == "as given"] == [{"net": 16}]
+
+
+def test_the_option_prints_the_searches_beside_the_json(capsys):
+    assert main(["run", "chang-roberts", "n=3", "--property", "uniqueness", "--plan", "--json"]) == 0
+    printed = capsys.readouterr()
+    states = json.loads(printed.out)["states"]
+    assert printed.err.splitlines()[-1].split()[:4] == ["as", "given", "explorer", str(states)]
