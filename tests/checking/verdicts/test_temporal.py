@@ -233,6 +233,7 @@ def test_a_product_that_does_not_fit_is_unknown(monkeypatch: pytest.MonkeyPatch)
         return runs
 
     monkeypatch.setattr("conclave.checking.adapters.explorer.graph_analysis.RunGraph", with_little_room)
+    monkeypatch.setattr("conclave.engines.liveness.decide.shape_of", lambda formula: None)
     found = run(Resend(), "arrives if losses stop").verdict("arrives if losses stop")
     assert found.outcome is Outcome.UNKNOWN and "no room" in found.reason
 

@@ -109,12 +109,15 @@ class _SearchAudit:
         rule = self._system.rules[rule_index]
         wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
 
-        if rule.network is None:
+        if rule.network is None and all(len(arguments) == len(rule.parameters) for arguments in wanted):
             steps = [Step(rule.name, arguments) for arguments in wanted]
         else:
-            # An instance names only the link. The messages on it come from the state.
+            # An instance names only the link or the bag. The messages in it come from the state.
             steps = list(self._comparison.interpreter.steps(state, [rule]))
-            steps = [step for step in steps if instance_arguments(rule, step) in wanted]
+            if rule.network is not None:
+                steps = [step for step in steps if instance_arguments(rule, step) in wanted]
+            else:
+                wanted = {block.arguments for block in self._system.blocks}
 
         def is_wanted(block: LabelBlock) -> bool:
             return block.rule == rule_index and block.arguments in wanted

@@ -13,7 +13,7 @@ from conclave.language.data.sizes import Overflow, with_large_sizes
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Argument, Step
-from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome, instance_arguments
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.transitions.evaluate_expr import apply_updates, evaluate
@@ -130,7 +130,7 @@ class _RandomRuns:
         self, system: TransitionSystem, rule: Rule, step: Step, cells: CellState
     ) -> dict[Step, CellState | None]:
         """Evaluate a step in the compiled model, in the form that ``StateComparison.check_steps`` takes."""
-        for instance in self._instances.get((rule.name, instance_arguments(rule, step)), ()):
+        for instance in self._instances.get((rule.name, system.instance_arguments(step)), ()):
             code = [] if instance.message_code is None else [instance.message_code]
             is_enabled, is_error, *message = evaluate([instance.guard, instance.error, *code], cells)
             if (is_enabled or is_error) and system.step(instance.label + sum(message), cells) == step:

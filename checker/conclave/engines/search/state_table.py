@@ -2,15 +2,20 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import reduce
 from itertools import islice
+from operator import getitem
 from random import Random
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, InternalError
 from conclave.language.data.counters import normal_form
-from conclave.language.model import Model, State
+from conclave.language.data.types import BagType, SetType
+from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
+from conclave.semantics.compiler.chosen_elements import chosen_element
+from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.compiler.size_limits import count_candidates
 from conclave.semantics.compiler.survey import Observations
 from conclave.semantics.frontend import core
@@ -47,6 +52,10 @@ class StateTable:
         self.marks = marks
         self._interpreter = PruningInterpreter(model, marks)
         self._plain = Interpreter(model)
+        cells = Compiler(model).cells
+        # The survey has to hear of each rule that may read counters.
+        rules = () if model.counting else model.rules
+        self._chosen = {rule.name: chosen_element(model, cells, rule, (SetType, BagType)) for rule in rules}
         self._initial_states = model.initial_states()
         self.states: list[State] = []
         self.initial = 0
@@ -97,7 +106,7 @@ class StateTable:
         self._interpreter.enter(state)
         self._dead.append(self._interpreter.dead)
         rules = self.model.rules
-        live = [(r, *found) for r, rule in enumerate(rules) for found in self._interpreter.live_steps(rule)]
+        live = [(r, *found) for r, rule in enumerate(rules) for found in self._live_steps(rule, state)]
         self._live[state] = [step for _, step, _ in live]
         is_urgent = any(rules[r].timing is Timing.PROMPT for r, _, _ in live)
         if any(must_expire(rules[r]) for r, _, _ in live):
@@ -121,6 +130,19 @@ class StateTable:
                 if self.numbers.setdefault(effect.successor, len(self.states)) == len(self.states):
                     self.states.append(effect.successor)
         self.steps.append(steps)
+
+    def _live_steps(self, rule: Rule, state: State) -> list[tuple[Step, Effect]]:
+        chosen = self._chosen.get(rule.name)
+        if chosen is None:
+            return self._interpreter.live_steps(rule)
+
+        variables = dict(zip(self.model.variables, state, strict=True))
+        choices = []
+        for others, collection in chosen.collections.items():
+            values = [other.value for other in others]
+            elements = set(reduce(getitem, collection.indices, variables[collection.variable]))
+            choices += [(*values[: chosen.position], element, *values[chosen.position :]) for element in elements]
+        return self._interpreter.live_among(rule, choices)
 
     def _with_timing(self, state: State, step: Step, effect: Effect) -> Effect:
         """Apply the timing of ``@timeout``. It depends on the whole state, so the pruning interpreter leaves it out."""

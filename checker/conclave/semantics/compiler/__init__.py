@@ -11,7 +11,7 @@ of one execution) and ``evaluator.py`` (what all parts share).
   them. Many modules implement one part of Python, such as ``lists.py``, ``sets.py`` or ``iteration.py``.
 - The model's environment: ``networks.py``, ``timed_steps.py``, and ``normal_form.py`` for unbounded counters.
 - Mistakes: ``checks.py`` finds them before execution, ``set_order.py`` and ``truth_tests.py`` during it.
-- Large models: ``pruning.py`` skips disabled instances, ``known_bits.py`` set elements that never occur, and
-  ``initial_candidates.py`` rejected initial values. ``size_limits.py`` stops a compilation that would take too long,
-  and ``survey.py`` looks for mistakes without a full one.
+- Large models: ``pruning.py`` skips disabled instances, ``chosen_elements.py`` arguments that are not in their bag,
+  ``known_bits.py`` set elements that never occur, and ``initial_candidates.py`` rejected initial values.
+  ``size_limits.py`` stops a compilation that would take too long, and ``survey.py`` looks for mistakes without one.
 """

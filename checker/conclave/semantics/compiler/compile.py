@@ -45,6 +45,7 @@ from conclave.semantics.compiler.checks import (
     mistakes_in,
     mistakes_in_source,
 )
+from conclave.semantics.compiler.chosen_elements import ChosenElement, chosen_element
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.dead_counters import DeadCounterRead, DeadCounters, all_predicates, temporal_predicates
 from conclave.semantics.compiler.environment import is_stalled, is_up
@@ -135,7 +136,7 @@ def compile_model(
 
 @dataclass(frozen=True, eq=False)
 class Candidate:
-    """A rule with arguments and, on an unordered link, the slot that holds the message.
+    """A rule with arguments and, on an unordered link or in a bag, the slot that holds the message.
 
     On a link that keeps all messages, each possible message has its own slot.
     """
@@ -201,6 +202,8 @@ class Compiler:
         self._logged: dict[Candidate, RuleExecution] = {}
         self._step_logs: dict[Candidate, StepLog] = {}
         self._later_predicates: list[Predicate] = []
+        self._from_bags: dict[int, ChosenElement] = {}
+        """The rules with an instance for each slot of a bag, in place of one for each value of a parameter."""
         self._timed: TimedSteps | None = None
         self._clocked = None
         if (clock := clock_of(model)) is not None:
@@ -233,6 +236,8 @@ class Compiler:
 
     def system(self, properties: list[Property], sample: Sequence[Candidate] = ()) -> TransitionSystem:
         check_initial_counters(self.model)
+        if self._for_search and not sample and self._clocked is None:
+            self._from_bags = {r: found for r in range(len(self.model.rules)) if (found := self._chosen_from_bag(r))}
         candidates = sample or list(self._candidates())
 
         # Assume that nothing reads the counters of nodes that are permanently down, and start over without each
@@ -245,6 +250,22 @@ class Compiler:
                 return self._propagate_constants(candidates, properties)
             except DeadCounterRead as dependence:
                 may_forget.discard(dependence.variable)
+
+    def _chosen_from_bag(self, number: int) -> ChosenElement | None:
+        rule = self.model.rules[number]
+        chosen = chosen_element(self.model, self.cells, rule, (types.BagType,))
+        if chosen is None or (rule.subject is not None and rule.subject >= chosen.position):
+            return None  # the node must keep its index among the arguments
+
+        trial = Compiler(with_own_warnings(self.model), Terms(), meter=self.cells.meter)
+        trial.constants.clear()
+        trial._from_bags = {number: chosen}
+        try:
+            for arguments in chosen.collections:
+                trial._execute(Candidate(number, arguments, 0))
+        except ModelMistake:  # it may need a constant argument
+            return None
+        return chosen
 
     def _propagate_constants(self, candidates: Sequence[Candidate], properties: list[Property]) -> TransitionSystem:
         self.horizons.clear()
@@ -369,7 +390,8 @@ class Compiler:
         pruner = Pruner(lambda rule, prefix: scratch()._execute_group(rule, prefix))
         if self._for_search:
             for rule, numbered in groupby(enumerate(candidates), lambda pair: pair[1].rule):
-                pruner.add_rule(rule, self.model.rules[rule], {k: candidate.arguments for k, candidate in numbered})
+                if rule not in self._from_bags:
+                    pruner.add_rule(rule, self.model.rules[rule], {k: candidate.arguments for k, candidate in numbered})
         return pruner
 
     def _execute_group(self, rule: int, prefix: tuple[int, ...]) -> set[int] | None:
@@ -527,6 +549,12 @@ class Compiler:
 
     def block(self, first: int, candidate: Candidate) -> LabelBlock:
         rule = self.model.rules[candidate.rule]
+        if chosen := self._from_bags.get(candidate.rule):
+            element = rule.parameters[chosen.position]
+            block = LabelBlock(first, 1 << element.type.bits, candidate.rule, candidate.arguments)
+            bag = chosen.collections[candidate.arguments].variable
+            return replace(block, message=(element.name, element.type), position=chosen.position, bag=bag)
+
         labels = 1
         message = None
         queue = None
@@ -667,6 +695,10 @@ class Compiler:
 
     def _candidates(self) -> Iterator[Candidate]:
         for r, rule in enumerate(self.model.rules):
+            if r in self._from_bags:
+                for others, bag in self._from_bags[r].collections.items():
+                    yield from (Candidate(r, others, k) for k in reversed(range(len(bag.place.rows[0]))))
+                continue
             ranges = [[Argument(p.name, p.type, v) for v in p.values()] for p in rule.parameters]
             if rule.network is None:
                 for chosen in product(*ranges):
@@ -779,6 +811,13 @@ class Compiler:
             if rule.is_node_step and rule.actor is not None:
                 context.guard(terms.not_(is_stalled(evaluator, values[rule.actor], rule.may_hang)))
 
+            if chosen := self._from_bags.get(candidate.rule):
+                message_code = _slot_element(
+                    context, chosen.collections[candidate.arguments].place, candidate.slot or 0
+                )
+                element = unpack(terms, rule.parameters[chosen.position].type, message_code)
+                values = [*values[: chosen.position], element, *values[chosen.position :]]
+
             if rule.function is not None:
                 counter = None if rule.counter is None else self.cells.places[rule.counter]
                 budget = terms.int(1) if counter is None else context.load(counter).leaf
@@ -859,12 +898,7 @@ class Compiler:
             context.guard(terms.lt(terms.int(0), terms.length(queue)))
             packed = terms.item(queue, terms.int(0))
         else:
-            k = candidate.slot
-            slots = context.load(place).leaves
-            context.guard(terms.not_(terms.eq(slots[k], terms.int(0))))
-            if k > 0:  # equal messages lie side by side, and taking any of them is the same step
-                context.guard(terms.not_(terms.eq(slots[k - 1], slots[k])))
-            packed = code = slot_content(terms, slots[k])
+            packed = code = _slot_element(context, place, candidate.slot)
         message = unpack(terms, links.carries, packed)
 
         if rule.action is RuleAction.METHOD:
@@ -894,6 +928,7 @@ class Compiler:
         elif candidate.slot is None:
             context.update(place, 0, terms.pop, position)
         else:
+            slots = context.load(place).leaves
             rest = [*slots[: candidate.slot], *slots[candidate.slot + 1 :], terms.int(0)]
             context.store(place, Value(place.type, tuple(rest)), position)
         return message, code
@@ -919,6 +954,16 @@ class Compiler:
         context.guard(terms.lt(terms.int(0), remaining))
         position: Any = rule.position
         context.update(place, 0, lambda old: terms.sub(old, terms.int(1)), position)
+
+
+def _slot_element(context: Context, bag: Place, k: int) -> Expr:
+    """Return the packed element in a slot of a bag, and disable the step if there is none."""
+    terms = context.terms
+    slots = context.load(bag).leaves
+    context.guard(terms.not_(terms.eq(slots[k], terms.int(0))))
+    if k > 0:  # equal elements lie side by side, and taking any of them is the same step
+        context.guard(terms.not_(terms.eq(slots[k - 1], slots[k])))
+    return slot_content(terms, slots[k])
 
 
 def _step_log(rule: Rule, candidate: Candidate, context: Context, accesses: AccessLog) -> StepLog:

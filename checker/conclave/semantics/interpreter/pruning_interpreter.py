@@ -8,7 +8,7 @@ each group in that tree remembers which of its parts were not disabled.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import product
 from operator import itemgetter
@@ -19,6 +19,7 @@ from conclave.base.errors import Disabled, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import counter_minima, counter_types, dead_indices, normal_form
 from conclave.language.data.read_tracking import Location, TrackedVariables, tracked, untracked
+from conclave.language.data.types import Plain
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.instrumented import Instrumentation
@@ -113,6 +114,10 @@ class PruningInterpreter(Interpreter):
             rule.name: [[Argument(p.name, p.type, value) for value in p.values()] for p in rule.parameters]
             for rule in model.rules
         }
+        self._ranks = {
+            name: [{argument.value: k for k, argument in enumerate(column)} for column in columns]
+            for name, columns in self._arguments.items()
+        }
         self._parameter_marks = {rule.name: marks.of_parameters(rule) for rule in model.rules}
         self._kinds = counter_types(model)
         self._roots: dict[tuple[Any, ...], _Group] = {}
@@ -167,6 +172,17 @@ class PruningInterpreter(Interpreter):
             found.sort(key=lambda entry: entry[0])
             steps += [(step, effect) for _, step, effect in found]
         return steps
+
+    def live_among(self, rule: Rule, choices: Iterable[Sequence[Plain]]) -> list[tuple[Step, Effect]]:
+        """Like ``live_steps``, for a rule without a message that is disabled with all other arguments."""
+        found: list[tuple[tuple[int, ...], Step, Effect]] = []
+        for values in choices:
+            key = (rule.name, *values)
+            if key not in self._roots:
+                chosen = (ranks[value] for ranks, value in zip(self._ranks[rule.name], values, strict=True))
+                self._roots[key] = _Group(rule, (), tuple(chosen))
+            self._expand(self._roots[key], None, found)
+        return [(step, effect) for _, step, effect in sorted(found, key=itemgetter(0))]
 
     def _expand(self, group: _Group, first: Effect | None, found: list[Any]) -> Footprint | None:
         """Add the live steps of a group to ``found``. If there are none, return what that depends on.

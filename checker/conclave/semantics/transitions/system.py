@@ -8,6 +8,7 @@ that is the same in all initial states is a constant, and occurs in no expressio
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Position
@@ -174,6 +175,16 @@ class LabelBlock:
     """For a rule that receives, the name and type of its message parameter."""
     queue: int | None = None
     """On a FIFO link, the cell of the queue whose head is the message. Otherwise the label encodes the message."""
+    position: int = 2
+    """The index of the message among the arguments of a step. On a link, it follows the receiver and the sender."""
+    bag: str | None = None
+    """If the message is an element of a bag, the variable; see ``compiler/chosen_elements.py``."""
+
+    def with_message(self, packed: int) -> tuple[Argument, ...]:
+        assert self.message is not None
+        name, message_type = self.message
+        message = Argument(name, message_type, message_type.unpack(packed))
+        return (*self.arguments[: self.position], message, *self.arguments[self.position :])
 
 
 @dataclass(frozen=True)
@@ -324,6 +335,15 @@ class TransitionSystem:
         argument = instance.arguments[subject]
         return argument.type.index(argument.value)
 
+    def instance_arguments(self, step: Step) -> tuple[Argument, ...]:
+        """Return the arguments of a step without the message, which its instances read from a link or a bag."""
+        k = self._message_positions.get(step.rule)
+        return step.arguments if k is None else (*step.arguments[:k], *step.arguments[k + 1 :])
+
+    @cached_property
+    def _message_positions(self) -> dict[str, int]:
+        return {self.rules[block.rule].name: block.position for block in self.blocks if block.message is not None}
+
     def block_of(self, label: int) -> LabelBlock:
         """Return the block that contains a label, by bisection: the blocks are in the order of their labels."""
         low = 0
@@ -344,10 +364,7 @@ class TransitionSystem:
             return Step(name, block.arguments)
 
         packed = label - block.first if block.queue is None else cells[block.queue][0]
-        parameter, message_type = block.message
-        message = Argument(parameter, message_type, message_type.unpack(packed))
-        # The first two arguments are the receiver and the sender, and the message follows them.
-        return Step(name, (*block.arguments[:2], message, *block.arguments[2:]))
+        return Step(name, block.with_message(packed))
 
 
 def count_initial(model: Model) -> int:

@@ -38,10 +38,15 @@ from conclave.semantics.transitions.system import TransitionSystem
 
 
 def rules_to_guard(system: TransitionSystem) -> frozenset[str]:
-    """Return the strongly fair rules whose guards read no queue. Guarding one that does would leave no eager step."""
+    """Return the strongly fair rules whose guards read no queue. Guarding one that does would leave no eager step.
+
+    The guard of an instance that takes an element from a bag does not tell which of its steps is enabled.
+    """
     names = {rule.name for rule in system.rules if _is_strongly_fair(rule) and rule.expiry is None}
     for instance in system.instances:
-        if any(system.cells[cell].kind is Sort.FIFO for cell in cells_in([instance.guard])):
+        if instance.message_code is not None or any(
+            system.cells[cell].kind is Sort.FIFO for cell in cells_in([instance.guard])
+        ):
             names.discard(system.rules[instance.rule].name)
     return frozenset(names)
 

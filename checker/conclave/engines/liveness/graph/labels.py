@@ -207,9 +207,7 @@ class Labels:
     def _arguments(self, block: LabelBlock, label: int) -> tuple[Argument, ...]:
         if block.message is None or block.queue is not None:
             return block.arguments
-        name, carried = block.message
-        message = Argument(name, carried, carried.unpack(label - block.first))
-        return (*block.arguments[:2], message, *block.arguments[2:])
+        return block.with_message(label - block.first)
 
 
 def choice_of(system: TransitionSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:

@@ -11,7 +11,7 @@ from conclave.engines.liveness.graph.labels import Labels
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.engines.search.symmetry.group import Permutation
 from conclave.engines.search.symmetry.proof import SymmetryProver
-from conclave.engines.search.symmetry.renaming import Renaming
+from conclave.engines.search.symmetry.renaming import Renaming, message_types
 from conclave.semantics.transitions.expr import Expr, Terms
 from conclave.semantics.transitions.system import LabelBlock, Predicate
 
@@ -104,9 +104,5 @@ class LabelSymmetry:
         return target.first, 0
 
     def _message(self, block: LabelBlock, code: int, renaming: Renaming) -> int:
-        model = self._system.model
-        name = self._system.rules[block.rule].network
-        assert name is not None
-        carried = model.networks[name].carries
-        declared = model.declared_variables[name].carries  # type: ignore[attr-defined]
+        declared, carried = message_types(self._system, block.first)
         return carried.pack(renaming.value(declared, carried, carried.unpack(code)))

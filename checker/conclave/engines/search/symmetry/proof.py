@@ -26,7 +26,14 @@ from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.symmetry.group import Permutation
 from conclave.engines.search.symmetry.normal_terms import NormalTerms
-from conclave.engines.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of, declaration_of
+from conclave.engines.search.symmetry.renaming import (
+    Cells,
+    Renaming,
+    UnsupportedType,
+    cells_of,
+    declaration_of,
+    message_types,
+)
 from conclave.engines.search.symmetry.resets import after_resets
 from conclave.language.data.domains import Domain
 from conclave.language.model import InitialKind
@@ -234,11 +241,7 @@ class SymmetryProver:
 
         message = instance.message_code
         if message is not None:
-            network = self.system.rules[instance.rule].network
-            assert network is not None
-            declared = self.system.model.declared_variables[network]
-            links = self.system.model.networks[network]
-            message = renaming.message(declared, links.carries, self._normalize(message))
+            message = renaming.message(*message_types(self.system, instance.label), self._normalize(message))
 
         return _summarize(instance, self._normalize, message, after)
 

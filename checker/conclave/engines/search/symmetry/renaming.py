@@ -43,6 +43,17 @@ def declaration_of(model: Model, name: str) -> Any:
     return model.declared_variables.get(last_sent_variables(model).get(name, name))
 
 
+def message_types(system: TransitionSystem, label: int) -> tuple[Any, Type]:
+    """Return the declaration and the type of the message that a step takes from a link or a bag."""
+    block = system.block_of(label)
+    name = block.bag or system.rules[block.rule].network
+    assert name is not None and block.message is not None
+    declared = declaration_of(system.model, name)
+    while not isinstance(declared, Network | domains.Bag):
+        declared = declared.of
+    return declared.carries if isinstance(declared, Network) else declared.of, block.message[1]
+
+
 class Renaming:
     """Renames value k of the domain ``node`` to ``permutation[k]``. Methods may raise ``UnsupportedType``.
 
@@ -240,9 +251,9 @@ class Renaming:
             renamed = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(renamed, new), renamed)
         return [renamed]
 
-    def message(self, network: Any, value_type: Type, packed: Expr) -> Expr:
+    def message(self, declared: Any, value_type: Type, packed: Expr) -> Expr:
         """Rename a packed message."""
-        new, old = self._packed(network.carries, value_type, packed)
+        new, old = self._packed(declared, value_type, packed)
         return packed if new is old else new
 
     def _packed(self, declared: Any, value_type: Type, packed: Expr) -> tuple[Expr, Expr]:
