@@ -50,7 +50,8 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
             return START_SECONDS + tick * _TICK
 
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
-        race.take_forecast(math.inf if forecast is None else forecast / SPEED_UP, work[EXPLORER] / SPEED_UP)
+        expected = math.inf if forecast is None else forecast / SPEED_UP
+        race.take_forecast(expected, work[EXPLORER] / SPEED_UP, recordings[EXPLORER].concurrency)
         tasks = [race.explorer, *race.useful] if only else race.tasks()
         running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
         demands = {task: _demand(task.name, recordings[task.name], work[task.name]) for task in running}

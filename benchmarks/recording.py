@@ -55,6 +55,7 @@ class Recording:
     has_ended: bool = False
     estimates: list[tuple[float, float | None]] = field(default_factory=list)
     decided: dict[str, float] = field(default_factory=dict)
+    concurrency: float = 0.0
 
     def estimate_at(self, seconds: float, default: float | None) -> float | None:
         return next((estimate for at, estimate in reversed(self.estimates) if at <= seconds), default)
@@ -95,6 +96,7 @@ def _note(engine: str, recording: Recording, message: Answer | Progress | set[st
             recording.estimates.append((recording.seconds, promise))
     elif isinstance(message, Progress) and message.expected_seconds:
         names = {*message.violated}
+        recording.concurrency = round(message.concurrency, 2)
         if len(recording.estimates) < _FIRST_REPORTS or recording.seconds >= recording.estimates[-1][0] + _RESOLUTION:
             forecast = round(message.expected_seconds, 1) if message.will_fit else None
             recording.estimates.append((recording.seconds, forecast))

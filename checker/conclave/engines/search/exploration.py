@@ -70,7 +70,7 @@ _SAMPLE_BYTES = 32 << 20
 _SAMPLE_TRANSITIONS = 200_000
 
 _MIN_TRANSITIONS = 1_000_000
-"""A smaller search continues after all properties are violated, since exact counts then cost little."""
+"""A smaller search costs little. It goes on after all properties are violated, and invites no reduction."""
 
 
 @dataclass
@@ -235,7 +235,7 @@ def explore(
     # LLVM may still be compiling in another thread, so these imports overlap with it.
     from conclave.engines.search.background_compile import BackgroundCompile
     from conclave.engines.search.memory.memory_search import start_search
-    from conclave.engines.search.memory.sleep_sets import footprints_of
+    from conclave.engines.search.memory.sleep_sets import concurrency_of, footprints_of
     from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
     # Sleep sets need single steps, which a reduced system does not have.
@@ -270,7 +270,8 @@ def explore(
         properties=tuple(properties),
         persistent=persistent,
     )
-    monitor = _Monitor(exploration, on_violation, for_graph)
+    concurrency = cache(lambda: concurrency_of(footprints() if footprints else ()))
+    monitor = _Monitor(exploration, on_violation, for_graph, concurrency)
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, request.budget, request.has_company)
     try:
@@ -390,8 +391,13 @@ class _Monitor:
     """Follows a running search from slice to slice: its violations, its forecast, and the gain of a reduction."""
 
     def __init__(
-        self, exploration: Exploration, on_violation: Callable[[Exploration, int], object] | None, for_graph: bool
+        self,
+        exploration: Exploration,
+        on_violation: Callable[[Exploration, int], object] | None,
+        for_graph: bool,
+        concurrency: Callable[[], float],
     ) -> None:
+        self._concurrency = concurrency
         self._exploration = exploration
         self._on_violation = on_violation
         self._for_graph = for_graph
@@ -433,6 +439,8 @@ class _Monitor:
         counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
         progress = Progress(request.title, *counts, speed, request.deadline.elapsed, search.is_resizing, refuted)
         progress = self._forecast.added_to(progress, self._search_seconds)
+        if search.transitions >= _MIN_TRANSITIONS:
+            progress = replace(progress, concurrency=self._concurrency())
         request.budget.explorer = progress
         search.expect(self._forecast.states)
 

@@ -556,7 +556,14 @@ class MapType(Type):
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         width = len(self.element_type.leaves)
-        return tuple(self.element_type.join(leaves[k * width : (k + 1) * width]) for k in range(len(self.keys)))
+        values: list[Plain] = []
+        previous = None
+        for k in range(len(self.keys)):
+            part = tuple(leaves[k * width : (k + 1) * width])
+            # Neighbors are often equal, as most links of a network are empty.
+            values.append(values[-1] if part == previous else self.element_type.join(part))
+            previous = part
+        return tuple(values)
 
     def show(self, value: Plain) -> str:
         pairs = zip(self.keys, value, strict=True)

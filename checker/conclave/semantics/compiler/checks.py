@@ -7,6 +7,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
@@ -34,7 +35,7 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
 
     duplicates: list[ModelMistake] = []
     for cls in type(model).__mro__:
-        if cls not in Model.__mro__:
+        if not is_environment_class(cls):
             duplicates += defined_twice(cls)
     return [*duplicates, *never_called(type(model)), *mistakes_in(model, functions)]
 

@@ -14,9 +14,9 @@ _SYSTEMS: ContextVar[list[TransitionSystem]] = ContextVar("systems")
 
 
 @contextmanager
-def reusing_systems() -> Iterator[None]:
+def reusing_systems(known: Sequence[TransitionSystem] = ()) -> Iterator[None]:
     """Within the block, the name of a property must always mean the same."""
-    token = _SYSTEMS.set([])
+    token = _SYSTEMS.set([*known])
     try:
         yield
     finally:
@@ -28,9 +28,13 @@ def keep_system(system: TransitionSystem) -> None:
         _SYSTEMS.get([]).append(system)
 
 
+def kept_systems() -> Sequence[TransitionSystem]:
+    return _SYSTEMS.get([])
+
+
 def kept_system(model: Model, properties: Sequence[Property]) -> TransitionSystem | None:
     """Return a system for this configuration, with these predicates. It is exact in reachable states."""
-    for system in _SYSTEMS.get([]):
+    for system in kept_systems():
         predicates = {predicate.name: predicate for predicate in system.predicates}
         if _identity(system.model) == _identity(model) and all(prop.name in predicates for prop in properties):
             return replace(system, predicates=tuple(predicates[prop.name] for prop in properties))

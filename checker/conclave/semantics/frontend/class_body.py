@@ -130,8 +130,10 @@ def _unused_methods(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]
     Only the model's own module is searched, since a base class elsewhere may serve other models. Mentions in the
     module's file also count: if a mutant lacks a call, a property should detect that, not this lint.
     """
-    bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in Model.__mro__]
-    files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
+    classes = [cls for cls in model.__mro__ if cls not in Model.__mro__]
+    bodies = [(cls, *body_of(cls)) for cls in classes if not is_environment_class(cls)]  # parsing those would be slow
+    modules = [sys.modules.get(cls.__module__) for cls in (model, *filter(is_environment_class, classes))]
+    files = {file for _, _, file in bodies} | {getattr(module, "__file__", None) or "" for module in modules}
     text = "".join(line for file in files for line in linecache.getlines(file))
 
     for cls, body, file in bodies:

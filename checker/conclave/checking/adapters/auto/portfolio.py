@@ -26,6 +26,7 @@ from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -80,7 +81,8 @@ class Portfolio:
             is_needless=self._is_search_needless,
             run_scheduler=self._run_scheduler,
         )
-        self._race = Race(request.selection.names, (), request.deadline.seconds)
+        has_durations = clock_of(request.model) is not None
+        self._race = Race(request.selection.names, (), request.deadline.seconds, has_durations)
         self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())
         started = time.thread_time()
@@ -171,27 +173,28 @@ class Portfolio:
             self._progress = progress
 
         forecast = self._progress.expected_seconds if self._progress.will_fit else math.inf
-        race.take_forecast(forecast, self._deadline.elapsed)
+        race.take_forecast(forecast, self._deadline.elapsed, self._progress.concurrency)
 
         self._forward(progress)
         self._await_turn()
 
     def _is_explorer_enough(self) -> bool:
-        """Return whether no other engine would get a turn yet. Most checks end before any is forked."""
+        """Return whether no engine without a process would get a turn yet. Most checks end before any is forked."""
         explorer = self._race.explorer
-        self._scheduler.give_turns([explorer])
+        if not self._has_workers:
+            self._scheduler.give_turns([explorer])
         if self._race.is_explorer_alone:
             return True
 
         self._race.entrants = self._race.entrants or entrants_for(self._request)
-        return all(explorer.rank <= task.rank for task in self._race.tasks())
+        return all(explorer.rank <= task.rank for task in self._race.tasks() if task.worker is None)
 
     def _await_turn(self) -> None:
         """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
-        if not self._has_workers:
-            if self._race.is_searching and self._is_explorer_enough() and not has_low_thresholds():
-                return
+        if not self._race.is_searching or not self._is_explorer_enough() or has_low_thresholds():
             self._start_workers()
+        if not self._has_workers:
+            return
 
         from conclave.base.worker import wait_for_message
 
@@ -229,18 +232,18 @@ class Portfolio:
     # The other engines.
 
     def _start_workers(self) -> None:
-        """Fork all at once, while the explorer has few states: a worker keeps the memory that it has inherited."""
+        """Fork all that compete, while the explorer has few states: a worker keeps the memory that it has inherited."""
         from conclave.checking.adapters.auto.worker import start_engine
         from conclave.semantics.native.kernels.load_kernels import load_kernels
 
         load_kernels()  # a worker must not be paused while it holds the lock of their cache
         self._has_workers = True
-        self._race.entrants = entrants_for(self._request)
-        for entrant in self._race.useful:
-            role = engines()[entrant.name].role
-            assert role is not None
+        self._race.entrants = self._race.entrants or entrants_for(self._request)
+        for entrant in self._race.tasks():
+            if not isinstance(entrant, Entrant) or entrant.worker is not None:
+                continue
             try:
-                entrant.worker = start_engine(self._request, entrant.name, role)
+                entrant.worker = start_engine(self._request, entrant.name, entrant.role)
             except OSError as problem:
                 self._retire(entrant, f"its process could not start: {problem.strerror}")
 
@@ -262,10 +265,12 @@ class Portfolio:
         if self._progress.states:  # only a compiled model lets the explorer's result say why they are left out
             self._race.undecided -= self._left_out
 
-        tasks: list[Task] = [task for task in self._race.tasks() if self._race.is_searching or task.name != EXPLORER]
-        self._scheduler.give_turns(tasks)
+        self._scheduler.give_turns(filter(self._can_work, self._race.tasks()))
         self._stop = self._stop or self._reason_to_stop()
         self._deadline.is_cancelled = self._stop is not None or self._bug is not None
+
+    def _can_work(self, task: Task) -> bool:
+        return self._race.is_searching if task is self._race.explorer else task.worker is not None
 
     def _listen(self, entrant: Entrant) -> None:
         worker = entrant.worker

@@ -18,6 +18,7 @@ from conclave.engines.bdd.forking import release_managers
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.compiler.reuse import kept_systems, reusing_systems
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import covers
@@ -40,6 +41,7 @@ class Answer:
 def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
     """Return a worker that begins with its first turn. Most have no deadline: the default engine ends them."""
     memory = int(role.memory_share * request.memory)
+    compiled = kept_systems()
 
     def work(channel: Channel) -> None:
         own = Request(
@@ -52,7 +54,8 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
             role.options,
             is_beside_explorer=True,
         )
-        _answer(own, engine, channel)
+        with reusing_systems(compiled):
+            _answer(own, engine, channel)
 
     release_managers()
     # The process is forked in the middle of the explorer's work, whose deadlines and limits are context variables.

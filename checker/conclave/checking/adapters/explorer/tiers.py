@@ -5,6 +5,7 @@ Counts decide this, never the clock, so a model is refused or answered in the sa
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -72,12 +73,15 @@ class _Turns:
 
     def __init__(self, request: Request) -> None:
         self._request = request
+        self._process = os.getpid()
         self._patience = PATIENCE * (_USER_SHARE if is_user_class(type(request.model)) else 1)
         self._tabulation: Tabulation | None = None
         self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.budget.compiled)
 
     def _review(self) -> None:
         """Raise ``_Tabled``, or return to let the compiler go on."""
+        if os.getpid() != self._process:  # another engine has inherited the system, and compiles a predicate
+            return
         meter = self.meter
         expected = meter.work + meter.remaining()
         max_states = min(expected / WORK_PER_STATE, MAX_INTERPRETED_STATES)

@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterator
 from contextlib import closing, suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
@@ -50,9 +49,6 @@ from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import Condition, Reduction, TransitionSystem
 
-if TYPE_CHECKING:
-    from conclave.engines.liveness.graph.csr import BoolArray
-
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
     "the reduction can hide a full link, and there is no other model error; "
@@ -87,6 +83,7 @@ class ReducedCheck:
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
 
         self._hides_full_link = False
+        self._has_partial_states = False
         self._system: TransitionSystem | None = None
         self._reduction: Reduction | None = None
         self._guarded = frozenset[str]()
@@ -112,7 +109,7 @@ class ReducedCheck:
         request = self._request
         try:
             exploration = self._explore()
-            if exploration.is_complete and _may_ignore_steps(exploration):
+            if exploration.is_complete and self._may_ignore_steps(exploration):
                 del exploration  # frees its memory
                 exploration = self._explore_all_steps()
         except (Unsupported, MemoryError) as problem:
@@ -158,10 +155,36 @@ class ReducedCheck:
             system=self._with_reduction(self._system),
         )
 
+    def _may_ignore_steps(self, exploration: Exploration) -> bool:
+        """Return whether partial states form a cycle, on which other processes might be put off forever."""
+        import numpy as np
+
+        from conclave.engines.liveness.graph.scc import has_cycle
+        from conclave.engines.search.memory.state_graph import build_graph, evaluate
+
+        request = exploration.request
+        search = exploration.search.all_in_memory
+        reduction = exploration.system.reduction
+        if reduction is None or not reduction.stubborn:
+            return False
+        if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
+            return True  # there is no room to find out, so assume the worst
+
+        # A state is partial if the search has taken only a stubborn set from it.
+        is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
+        self._has_partial_states = bool(is_partial.any())
+        if not self._has_partial_states:
+            return False
+        graph = build_graph(search, request.threads)
+        if request.selection.temporal:
+            exploration.graph = graph
+        return has_cycle(graph.offsets, graph.targets, np.where(is_partial, 0, -1).astype(np.int32))
+
     def _explore_all_steps(self) -> Exploration:
         """Search again without stubborn sets, so that no step is put off."""
         assert self._reduction is not None
         self._reduction = self._reduction._replace(stubborn={})
+        self._has_partial_states = False
         return self._explore()
 
     def _on_progress(self, progress: Progress) -> None:
@@ -393,7 +416,7 @@ class ReducedCheck:
         from conclave.checking.adapters.por.temporal import TemporalAnalysis
 
         with interruptible(self._request.deadline):
-            analysis = TemporalAnalysis(exploration, self._guarded, bool(_partial_states(exploration).any()))
+            analysis = TemporalAnalysis(exploration, self._guarded, self._has_partial_states)
             for verdict in analysis.verdicts(self._builder(exploration)):
                 verdicts.setdefault(verdict.property, self._report(verdict))
         return analysis.needs_all_steps
@@ -426,44 +449,6 @@ def _transfer(reduction: Reduction, proved: TransitionSystem, system: Transition
 def _forgotten_counters(system: TransitionSystem) -> set[str]:
     """Return the variables whose counters do not hold back normalization once their node is permanently down."""
     return {variable.name for variable in system.model.counting if variable.ignores_dead}
-
-
-def _partial_states(exploration: Exploration) -> BoolArray:
-    """Return the mask of the states from which the search has taken only a stubborn set."""
-    import numpy as np
-
-    from conclave.engines.search.memory.state_graph import evaluate
-
-    search = exploration.search.all_in_memory
-    reduction = exploration.system.reduction
-    if reduction is None or not reduction.stubborn:
-        return np.zeros(search.states, np.bool_)
-    chosen = evaluate(search, exploration.native.address("stubborn_process"), exploration.request.threads)
-    return np.not_equal(chosen, 0)
-
-
-def _may_ignore_steps(exploration: Exploration) -> bool:
-    """Return whether partial states form a cycle, on which other processes might be put off forever."""
-    import numpy as np
-
-    from conclave.engines.liveness.graph.scc import has_cycle
-    from conclave.engines.search.memory.state_graph import build_graph
-
-    request = exploration.request
-    search = exploration.search.all_in_memory
-    reduction = exploration.system.reduction
-    if reduction is None or not reduction.stubborn:
-        return False
-    if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
-        return True  # there is no room to find out, so assume the worst
-
-    is_partial = _partial_states(exploration)
-    if not is_partial.any():
-        return False
-    graph = build_graph(search, request.threads)
-    if request.selection.temporal:
-        exploration.graph = graph
-    return has_cycle(graph.offsets, graph.targets, np.where(is_partial, 0, -1).astype(np.int32))
 
 
 def _reset_notes(system: TransitionSystem) -> Iterator[str]:

@@ -44,6 +44,7 @@ from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 MAX_FOOTPRINTS = 256
 """Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""
+_CONCURRENCY_SAMPLE = 64
 MAX_SKIP_BYTES = MAX_GROUPS // 8
 """Maximum size of a sleep set."""
 MAX_MARKED_LABELS = 1 << 20
@@ -105,6 +106,13 @@ def footprints_of(system: TransitionSystem, may_be_raw: bool = False) -> list[Fo
     blocks = [block for block in system.blocks if block.first in by_first]  # the others are never enabled
     may_be_raw &= system.labels <= MAX_MARKED_LABELS
     return [_footprint(by_first[block.first], block.first, block.count, may_be_raw) for block in blocks]
+
+
+def concurrency_of(footprints: Sequence[Footprint]) -> float:
+    """Estimate the share of the pairs of steps that commute."""
+    sample = footprints[:: 1 + len(footprints) // _CONCURRENCY_SAMPLE]
+    commuting = sum(a.left_commutes(b) or b.left_commutes(a) for a in sample for b in sample)
+    return commuting / max(1, len(sample) ** 2)
 
 
 def _footprint(instance: Instance, first: int, count: int, may_be_raw: bool) -> Footprint:
