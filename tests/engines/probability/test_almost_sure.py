@@ -207,11 +207,11 @@ def test_a_bound_on_the_rounds_hides_no_trap(model: type[Coins], may_veto: bool,
     assert check(model, n=2, may_veto=may_veto, properties="termination").verdict("termination").outcome is outcome
 
 
-def test_a_symmetric_model_is_decided_on_all_states(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_symmetric_model_is_decided_on_representatives(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CONCLAVE_LOW_THRESHOLDS", "1")
     result = check(AlmostSure, n=3, properties="termination", engine="explorer")
     assert result.holds
-    assert "all states were searched one by one for termination" in result.notes
+    assert result.figures.representatives and not any("one by one" in note for note in result.notes)
 
 
 def test_a_suite_records_the_verdicts(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

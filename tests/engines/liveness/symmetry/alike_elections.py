@@ -1,4 +1,4 @@
-"""Generates elections by votes among nodes that are alike, with durations, and with terms that are counters or bounded.
+"""Generates elections among nodes that are alike, with terms that are counters or bounded.
 
 Most have a mistake, so that their runs livelock, flap, tie forever or end at the horizon.
 """
@@ -9,6 +9,8 @@ from tests.random_models import RandomModel
 
 
 def alike_election(rng: Random) -> RandomModel:
+    """An election by votes, with durations."""
+
     def usually(usual: str, *others: str) -> str:
         return usual if rng.random() < 0.75 else rng.choice(others)
 
@@ -100,5 +102,57 @@ class M(Election):
 
     def can_elect(self):
         return {usually("self.majority_is_up()", "True")}
+"""
+    return RandomModel(source, ())
+
+
+def coin_election(rng: Random) -> RandomModel:
+    """An election by coins, which is claimed to end with probability 1."""
+    term, bound = rng.choice([("Counter()", "pass"), ("Range(4)", "within(self.term < 3)")])
+    source = f"""\
+from conclave import *
+
+
+class M(Election):
+    claims = with_probability_1("termination", "recovery")
+    n = Param({rng.choice([2, 3, 3])})
+    crashes = Param({rng.randrange(2)})
+    term = Var({term})
+    heads = Map(Election.Node, Optional(Bool))
+    leader = Var(Optional(Election.Node))
+
+    @rule(i=Election.Node, heads=Uniform(Bool))
+    def toss(self, i, heads):
+        when(self.leader is None and self.heads[i] is None)
+        self.heads[i] = {rng.choice(["heads", "heads", "True if heads else None"])}
+
+    @rule(i=Election.Node, fair={rng.choice(["weak", "strong"])!r})
+    def win(self, i):
+        when(self.leader is None and self.is_ahead(i))
+        self.leader = i
+
+    @rule(i=Election.Node)
+    def repeat(self, i):
+        when(self.leader is None and all(self.heads[j] is not None for j in self.Node if self.alive[j]))
+        when({rng.choice(["not self.is_ahead(i)", *["not any(self.is_ahead(j) for j in self.Node)"] * 2])})
+        if {rng.choice(["True", "self.heads[i]"])}:
+            {bound}
+            self.term += 1
+        for j in self.Node:
+            self.heads[j] = None
+
+    @rule(i=Election.Node)
+    def notice(self, i):
+        when(self.leader is not None and not self.alive[self.leader])
+        self.leader = None
+
+    def is_ahead(self, i):
+        return self.alive[i] and all(self.heads[j] == (j == i) for j in self.Node if self.alive[j])
+
+    def is_leader(self, i):
+        return self.leader == i
+
+    def leader_of(self, i):
+        return self.leader
 """
     return RandomModel(source, ())

@@ -10,7 +10,7 @@ from operator import attrgetter
 from typing import Any
 
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
-from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.substitution import substitute, with_args
 
 _number = attrgetter("number")
 _COMMUTATIVE = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})
@@ -22,6 +22,9 @@ class NormalTerms(Terms):
     def __init__(self) -> None:
         self._choices: dict[tuple[Any, ...], Expr] = {}  # cache for ``_distribute``
         self._extremes: dict[tuple[builtins.bool, Expr], list[Expr]] = {}  # the operands of each min and max
+        self.renamed_queues: dict[Expr, tuple[Expr, Callable[[Expr], Expr]]] = {}
+        """For a queue whose elements are renamed: the original, and the function that renames an element."""
+        self._blanks: dict[Expr, Expr] = {}  # cache for ``_blank``
         super().__init__()
 
     def rebuild(self, root: Expr, cells: Mapping[builtins.int, Expr], cache: dict[Expr, Expr]) -> Expr:
@@ -111,6 +114,28 @@ class NormalTerms(Terms):
             if b.is_const and a.high == a.low + 1 == b.data:
                 return self.not_(self.eq(a, self.int(a.low)))
         return super().eq(a, b)
+
+    # Queues.
+
+    def length(self, queue: Expr) -> Expr:
+        return super().length(self._blank(queue))
+
+    def item(self, queue: Expr, index: Expr) -> Expr:
+        if queue not in self.renamed_queues:
+            return super().item(queue, index)
+        original, rename = self.renamed_queues[queue]
+        return rename(self.item(original, index))
+
+    def _blank(self, queue: Expr) -> Expr:
+        """Return a queue of the same length that does not depend on how elements are renamed."""
+        if queue in self.renamed_queues:
+            return self.renamed_queues[queue][0]
+        if queue not in self._blanks:
+            args = [self._blank(arg) if arg.kind is Sort.FIFO else arg for arg in queue.args]
+            if queue.op in (Op.PUSH, Op.PREPEND):
+                args[1] = self.int(0)
+            self._blanks[queue] = with_args(self, queue, args) if args else queue
+        return self._blanks[queue]
 
     # Masks: concatenations of bits.
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
+from conclave.engines.search.symmetry.normal_terms import NormalTerms
 from conclave.language.data import domains, types
 from conclave.language.data.data_types import LiteralType, WideSetType
 from conclave.language.data.domains import Domain, is_same_domain
@@ -18,10 +19,11 @@ from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE, due_declaration
-from conclave.semantics.compiler.packing import pack, slot_content, unpack
+from conclave.semantics.compiler.packing import pack, queue_elements, queue_of, slot_content, unpack
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.typed_values import leaf_expr
-from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Terms
+from conclave.semantics.transitions.substitution import with_args
 from conclave.semantics.transitions.system import TransitionSystem
 
 
@@ -71,6 +73,7 @@ class Renaming:
         self.node = node
         self.permutation = tuple(permutation)
         self._simplify = simplify
+        self._queues: dict[tuple[Any, Expr], Expr] = {}
 
     def state(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
         """Return the cells of the variables ``names`` after the renaming, in terms of ``cells``."""
@@ -237,19 +240,34 @@ class Renaming:
 
     def _queue(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         terms = self.terms
-        queue = leaves[0]
-        if not mentions_nodes(declared, self.node):
-            return [queue]
 
-        packed = [terms.item(queue, terms.int(k)) for k in range(value_type.capacity)]
-        items = [self._packed(declared, value_type.element_type, item) for item in packed]
-        if all(new is old for new, old in items):
-            return list(leaves)
+        def rename_item(item: Expr) -> Expr:
+            new, old = self._packed(declared, value_type.element_type, item)
+            return item if new is old else new
 
-        renamed = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)
-        for k, (new, _) in enumerate(items):
-            renamed = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(renamed, new), renamed)
-        return [renamed]
+        def rename(queue: Expr) -> Expr:
+            key = declared, queue
+            if key not in self._queues:
+                self._queues[key] = rebuilt(queue)
+            return self._queues[key]
+
+        def rebuilt(queue: Expr) -> Expr:
+            # Renaming commutes with the operations on queues, so both sides of a proof get the same form.
+            if queue.op is Op.ITE:
+                return terms.ite(queue.args[0], *map(rename, queue.args[1:]))
+            if queue.op in (Op.PUSH, Op.PREPEND, Op.POP):
+                return with_args(terms, queue, [rename(queue.args[0]), *map(rename_item, queue.args[1:])])
+
+            elements = queue_elements(terms, queue, value_type.capacity)
+            renamed = [(rename_item(item), is_present) for item, is_present in elements]
+            if renamed == elements:
+                return queue
+            image = queue_of(terms, *terms.shape(queue), renamed)
+            if isinstance(terms, NormalTerms):
+                terms.renamed_queues[image] = queue, rename_item
+            return image
+
+        return [rename(leaves[0])]
 
     def message(self, declared: Any, value_type: Type, packed: Expr) -> Expr:
         """Rename a packed message."""

@@ -124,6 +124,9 @@ class StepMatcher:
         pairs = [(a, b) for a, b in pairs if a is not b]
         if not pairs or self._terms.false in conditions:
             return True
+        parts = _differing_parts(pairs)  # whole queues are slow to translate
+        if set(parts) != set(pairs) and self.are_equal(parts, *conditions):
+            return True
 
         with session():
             solver, translator = self._z3
@@ -145,6 +148,18 @@ class StepMatcher:
         solver.add(well_typed(state))
         solver.set("rlimit", RESOURCE_LIMIT)
         return solver, Translator(state.values)
+
+
+def _differing_parts(pairs: Sequence[tuple[Expr, Expr]]) -> list[tuple[Expr, Expr]]:
+    """Take apart the queues that are built alike. They are equal if the returned pairs are."""
+    pending = list(pairs)
+    is_split: dict[tuple[Expr, Expr], bool] = {}
+    for a, b in pending:  # grows during the loop
+        if a is not b and (a, b) not in is_split:
+            is_split[a, b] = a.kind is Sort.FIFO and a.op is b.op and bool(a.args)
+            if is_split[a, b]:
+                pending.extend(zip(a.args, b.args, strict=True))
+    return [pair for pair in is_split if not is_split[pair]]
 
 
 def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[int]]:
