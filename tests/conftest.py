@@ -55,6 +55,11 @@ def pytest_configure(config: pytest.Config) -> None:
     # As if every file had changed since: no test is answered by what an earlier check has found.
     dependencies._STARTED_NS = 0
 
+    from conclave.checking.advice import advise
+
+    # What fits into a second depends on the machine. Tests of advice ask for the fixture `trials`.
+    advise.SECONDS = 0
+
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """For ``-m quick``, import only the files with that mark. The others take time, and need more packages."""
@@ -109,3 +114,11 @@ def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the search for hidden state in actors, which takes a second per check, in tests of something else."""
     if not random_cases.is_full:
         monkeypatch.setattr("conclave.systems.actors.audit._BASE_BUDGET", 2_000)
+
+
+@pytest.fixture(scope="module")
+def trials() -> Iterator[None]:
+    """Let all trials of advice finish."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("conclave.checking.advice.advise.SECONDS", 600)
+        yield

@@ -6,12 +6,13 @@ plan covers. A check goes this way:
 
 1. ``loading/`` finds the model, and ``sizes/`` chooses the sizes that its author has left open.
 2. An engine in ``adapters/`` answers. The default engine lets several take turns.
-3. ``verdicts/`` makes verdicts of its findings, ``quantitative/`` adds bounds and probabilities, and ``hints/`` advice.
+3. ``verdicts/`` makes verdicts of its findings, ``quantitative/`` adds bounds and probabilities, and ``hints/`` notes.
 4. Before *holds*, ``beyond/`` looks past the horizon, and ``timing/`` tries more early timeouts.
    ``knowledge/`` names what the steps read of other nodes.
    ``second_opinion.py`` has the explorer test the temporal proofs of other engines.
 5. After *violated*, ``shared_counterexamples.py`` lets the run refute further properties, ``shrinking/`` rids it of
    needless faults and steps, and ``saved/`` writes it to a file, or replays such a file in a changed model.
+   ``advice/`` suggests what to change, and tries it.
 6. If time or memory runs out, ``weaker.py`` adds the answers for fewer nodes or faults.
 
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.

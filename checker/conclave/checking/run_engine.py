@@ -15,7 +15,6 @@ from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.plan import follow_plan
-from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.questions import asks_about_rivals
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
@@ -43,7 +42,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     with watching_compiler(request.model) as compiled:
         result = call_on_large_stack(partial(follow_plan, request, name, dispatch))
 
-    result = _add_hints(request, result)
+    result = _add_hints(result)
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
@@ -102,23 +101,14 @@ def _name_limit_of_duplicates(result: Run) -> Run:
     return replace(result, verdicts=tuple(map(limited, result.verdicts)))
 
 
-def _add_hints(request: Request, result: Run) -> Run:
-    """Add notes on the likely causes of model errors and violations. Their modules are imported only if needed."""
+def _add_hints(result: Run) -> Run:
+    """Add notes on the likely causes of model errors. Their module is imported only if needed."""
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.common_mistakes import out_of_range_hint
 
         hint = out_of_range_hint(trace)
         if hint and hint not in result.notes:
             result = replace(result, notes=(*result.notes, hint))
-
-    if result.violated:
-        from conclave.checking.hints.majority import majority_hints
-
-        result = replace(result, notes=(*result.notes, *majority_hints(request, result, _explore)))
-
-    claim = probability_claim_hint(result)
-    if claim and claim not in result.notes:  # the default engine has asked another one
-        result = replace(result, notes=(*result.notes, claim))
     return result
 
 
@@ -139,7 +129,3 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
     from conclave.checking.sizes.sizing import check_with_sizing
 
     return check_with_sizing(request, name)
-
-
-def _explore(request: Request) -> Run:
-    return call_on_large_stack(lambda: dispatch(request, EXPLORER))

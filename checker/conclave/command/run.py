@@ -195,11 +195,11 @@ def _check(args: argparse.Namespace) -> int:
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
+        result = _print_with_advice(args, request, result, display.printed)
+    finally:  # write the files even if the reader of the output has left
         write_run(args, result)
         if args.save:
             _save(result, args.save)
-    finally:  # print the result even if a report cannot be written
-        _print(args, result, display.printed)
     announce_report(args)
     check_attributes(choice, result)
     if debugger is not None:
@@ -280,6 +280,26 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"
     return replace(result, notes=(*result.notes, hint))
+
+
+def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, printed: Collection[str]) -> Run:
+    """Return the result with its advice as notes. A reader gets the verdicts before the advice is tried."""
+    if not args.json:
+        _print(args, result, printed)
+        sys.stdout.flush()
+
+    advice = []
+    if not result.holds:
+        from conclave.checking.advice.advise import advise
+
+        advice = advise(request, result)
+    result = replace(result, notes=(*result.notes, *advice))
+
+    if args.json:
+        _print(args, result, printed)
+    elif advice:
+        print(labeled("advice", *advice))
+    return result
 
 
 def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> None:

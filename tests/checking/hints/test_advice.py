@@ -12,7 +12,7 @@ from conclave import check
 from conclave.semantics.results.verdict import Outcome
 from tests.language.snippets import load_class
 
-pytestmark = pytest.mark.filterwarnings("ignore:no node leads")
+pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("trials")]
 
 HEAD = """
 from conclave import *
@@ -48,6 +48,15 @@ RESTLESS = """
             self.leads[j] = j == i
     def leader_of(self, i):
         return 0 if self.leads[0] else 1 if self.leads[1] else None
+"""
+RESIGNS = """
+    claims = all_but("agreement", "no stuck state", "no dead end")
+    is_over = Var(bool)
+    @rule
+    def go_on(self):
+        when(not self.is_over)
+        self.is_over = self.leads[0]
+        self.leads[0] = not self.is_over
 """
 SILENT = """
     claims = ("agreement",)
@@ -144,7 +153,7 @@ COUNTS = """
         self.leads[1] = self.turns > 5
 """
 CASES = {
-    "not meant to recover": Case(RESTLESS, r"write (claims = all_but\(.*?\))", r"\1  #", "claims =", ("recovery",)),
+    "not meant to recover": Case(RESIGNS, r"write (claims = all_but\(.*?\))", r"\1  #", "claims =", ("recovery",)),
     "takes turns": Case(RESTLESS, r"let (takes_turns)\(\) return (\w+)", r"def \1(self): return \2", "", ("recovery",)),
     "announces": Case(SILENT, r"let (announces)\(\) return (\w+)", r"def \1(self): return \2", "", ("agreement",)),
     "bound as guard": Case(GIVES_UP, r"into (within\(.*?\))", r"\1", "when(self.tries < 2)", ("termination",)),
@@ -178,6 +187,10 @@ def test_no_violation_vanishes_unannounced(case):
 
     assert before.violated
     assert before.violated.keys() - after.violated.keys() == set(case.vanishes)
+    for note in before.notes:
+        if advice[0] in note and "Tried:" in note:
+            assert all(name in note and after.verdict(name).is_proof for name in case.vanishes)
+    assert not any("did not finish" in note for note in before.notes)
     has_warned = WARNS.search(advice.string)
     for name in case.vanishes:
         assert has_warned or after.verdict(name).outcome is Outcome.UNKNOWN or after.verdict(name).limit_qualifier

@@ -6,9 +6,11 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.checking.hints import majority
+from conclave.checking.advice import advise
 from tests.random_cases import cases
 from tests.random_models import RandomModel
+
+pytestmark = pytest.mark.usefixtures("trials")
 
 SOURCE = """
 from conclave import *
@@ -44,9 +46,9 @@ def test_the_suggested_declaration_cures_the_property(seed: int) -> None:
     quorum = random.choice([MAJORITY, f"{LIVE} >= self.n // 2 + 1"])
 
     (note,) = [note for note in check_election(quorum, n).notes if "can_elect" in note]
-    assert note.startswith("only runs in which half of the nodes or more are down violate termination")
+    assert note.endswith("Tried: with that, termination holds")
 
-    assert check_election(quorum, n, re.search("def .*", note)[0]).holds
+    assert check_election(quorum, n, re.search("def [^;]*", note)[0]).holds
 
 
 def test_no_note_if_a_run_with_a_majority_violates_the_property_too() -> None:
@@ -56,6 +58,6 @@ def test_no_note_if_a_run_with_a_majority_violates_the_property_too() -> None:
 
 
 def test_without_the_second_search_the_note_is_about_the_counterexample(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(majority, "_MAX_SECONDS", 0)
+    monkeypatch.setattr(advise, "SECONDS", 0)
     notes = check_election(MAJORITY, 2).notes
-    assert any("are down in the counterexample to termination" in note for note in notes)
+    assert any("can_elect" in note and "did not finish" in note and "holds" not in note for note in notes)

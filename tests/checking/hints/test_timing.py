@@ -8,6 +8,8 @@ from conclave import check
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.usefixtures("trials")
+
 VOTE = """
 from conclave import *
 
@@ -129,8 +131,8 @@ class Lease(Election):
 
 
 def test_a_loop_of_late_steps_names_prompt_and_its_tick_names_the_assumption():
-    why = check(load_class(LEASE.format(prompt=False))).violated["recovery"].why
-    assert "while renew is enabled; prompt=True" in why
+    notes = check(load_class(LEASE.format(prompt=False))).notes
+    assert any("while renew is enabled; prompt=True" in note for note in notes)
     run = check(load_class(LEASE.format(prompt=True)))
     assert run.holds and ["while renew is enabled (prompt=True)" in line for line in run.assumptions] == [True]
 

@@ -58,16 +58,16 @@ def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period
 
 @pytest.mark.middle
 @pytest.mark.parametrize(
-    ("duration", "latency", "problem"),
-    [("40", 0, "To let chance"), ("(40, 60)", 0, "To let chance"), ("(40, 50), random=True", 10, "no wider than")],
+    ("duration", "latency"),
+    [("40", 0), ("(40, 60)", 0), ("(40, 50), random=True", 10)],
 )
-def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency, problem):
+def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency):
     def rivals(arguments):
         source = re.sub(r"random=\{\w+\}", f"after={arguments}", RIVALS).format(processes="Election.Node")
         return explore(source, latency=latency, slow_links=0, properties="termination")
 
     run = rivals(duration)
-    (note,) = [note for note in run.notes if problem in note]
+    (note,) = [note for note in run.notes if "To let chance" in note]
     assert "strong" not in run.violated["termination"].why and "would hold" not in run.violated["termination"].why
     assert rivals(re.search(r"after=(\(.*?\))", note)[1] + ", random=True").holds
 
@@ -78,7 +78,7 @@ def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency, proble
 )
 def test_a_step_that_time_overtakes_is_named(decorator, advice):
     source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator=decorator)
-    assert advice in explore(source, slow_links=0).violated["uniqueness"].why
+    assert any(advice in note for note in explore(source, slow_links=0).notes)
 
 
 @pytest.mark.soundness

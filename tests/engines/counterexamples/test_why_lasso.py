@@ -116,7 +116,7 @@ def test_loop_is_described_by_a_violating_state() -> None:
     """Node 1 leads for a while in each round: that moment refutes nothing."""
     found = verdict(Renewing(n=2, crashes=1), "recovery")
     assert found.reason.endswith("permanently: after step 3, nodes 0 and 1 follow node 1, which does not lead.")
-    assert found.why.startswith("No fault is needed. Nothing keeps renew at node 1 from repeating")
+    assert found.why == "No fault is needed."
 
 
 def test_alternating_leaders_are_described_by_one_state_each() -> None:

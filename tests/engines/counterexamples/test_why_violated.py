@@ -180,8 +180,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "randomized",
             "recovery",
             {"n": 2, "numbers": 3, "crashes": 1, "restarts": 1},
-            "No fault is needed. Nothing keeps draw at nodes 0 and 1 from repeating, "
-            "and fairness forces no other step.",
+            "No fault is needed.",
         ),
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, "Step 6 (win(i=1)) makes this inevitable."),
     ],

@@ -1,6 +1,6 @@
 """Quantitative analyses of a complete state graph.
 
 Start with ``message_bounds.py``: the minimum and maximum number of messages and steps. ``probabilities.py``
-computes probabilities and expected costs for models with random choices, and ``claim_hint.py`` proposes the claim
-"with probability 1". ``failover.py`` finds the longest time without a leader.
+computes probabilities and expected costs for models with random choices.
+``failover.py`` finds the longest time without a leader.
 """

@@ -2,5 +2,5 @@
 
 Start with ``smallest.py``. It deletes steps (``deletion.py``), and searches variants of the model with lower fault
 budgets (``fault_counts.py``, ``variants.py``). ``diagnosis.py`` adds what that has shown to the explanation of the
-violation, with the hints of ``fairness_hint.py`` and ``timing_hints.py``.
+violation, and ``timing_hints.py`` the faults of timing that it needs.
 """

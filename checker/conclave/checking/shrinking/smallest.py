@@ -18,7 +18,7 @@ from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
-from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
+from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.checking.shrinking.fault_kinds import kind_of
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
@@ -63,7 +63,7 @@ def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, D
 
     faults = (step for step in shortest if step.is_fault_of_environment)
     needless = frozenset(step.number for step in faults if kind_of(shortest.model, step.rule) in spare)
-    claim = "Fewer faults suffice" if needed else "No fault is needed"
+    claim = "No fault is needed" if is_faultless(other) else "Fewer faults suffice"
     condition = limited_to(needed, shortest, verdict.property).describe_faults() or "with fewer of them"
     return verdict, Diagnosis(needless, f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
 

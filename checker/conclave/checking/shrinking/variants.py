@@ -1,8 +1,10 @@
-"""Small searches of a model with fewer faults, or with stronger fairness."""
+"""Changed copies of a model, and small searches of those with fewer faults."""
 
+import linecache
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from types import FunctionType
 from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
@@ -10,7 +12,12 @@ from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import dispatch
 from conclave.engines.counterexamples.confirm import strongly_fair
+from conclave.language.classes.marks import RULE_MARK, put_mark
+from conclave.language.data.lifted_bounds import LEAST_SPREAD
+from conclave.language.data.sizes import resized
+from conclave.language.election import with_probability_1
 from conclave.language.model import Model
+from conclave.language.rules import RuleMark
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
@@ -30,18 +37,37 @@ _MAX_SECONDS = 30.0
 
 @dataclass(frozen=True)
 class Variant:
-    """Changes to a model: lower fault budgets, the rules that it lacks, and those that are strongly fair."""
+    """Changes to a model: other fault budgets, the rules that it lacks, and those that are strongly fair.
+
+    marks: other decorators for some of its methods.
+    definition: one more line of its class.
+    spread: the least spread of its counters.
+    """
 
     budgets: tuple[tuple[str, int], ...] = ()
     removed: tuple[str, ...] = ()
     strong: tuple[str, ...] = ()
+    marks: tuple[tuple[str, RuleMark], ...] = ()
+    definition: str = ""
+    spread: int = 0
 
     def bind(self, model: Model) -> Model:
         cls: Any = type(model)
+        if self.marks or self.definition:
+            members = {name: _marked_copy(getattr(cls, name), mark) for name, mark in self.marks}
+            cls = type(cls)(cls.__name__, (cls,), {"__module__": cls.__module__, **members, **self._defined()})
         if self.removed or self.strong:  # in a subclass, since a search binds the model again for larger sizes
             cls = self._with_changed_rules(cls)
         changed: Model = cls(**{**model.parameters, **dict(self.budgets)})
-        return changed
+        return resized(changed, {LEAST_SPREAD: self.spread}) if self.spread else changed
+
+    def _defined(self) -> dict[str, Any]:
+        file = f"<{self.definition}>"
+        linecache.cache[file] = (0, None, [f"{self.definition}\n"], file)  # the compiler reads the source
+        members: dict[str, Any] = {}
+        names = {"__name__": file, "with_probability_1": with_probability_1}
+        exec(compile(self.definition, file, "exec"), names, members)
+        return members
 
     def _with_changed_rules(self, base: Any) -> Any:
         def instantiate(cls: type, /, **parameters: Any) -> Model:
@@ -61,6 +87,11 @@ class Variant:
         if self.removed:
             parts.append(f"without {join_with_and(self.removed)}")
         return " and ".join(parts)
+
+
+def _marked_copy(method: FunctionType, mark: RuleMark) -> FunctionType:
+    copy = FunctionType(method.__code__, method.__globals__, None, method.__defaults__, method.__closure__)
+    return put_mark(copy, RULE_MARK, mark)
 
 
 class VariantSearch:

@@ -16,7 +16,9 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
+from conclave.checking.beyond.number_flow import countable_flows
 from conclave.checking.sizes.own_limits import is_limited
+from conclave.checking.timing.without_durations import declared_timeouts
 from conclave.checking.verdicts.unknown import SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE
@@ -26,6 +28,7 @@ from conclave.language.parameter_text import instantiate
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
@@ -33,6 +36,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Increase, Pump, parts_of
+from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.shown_variables import hidden_names, shown_variables
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -40,10 +44,6 @@ if TYPE_CHECKING:
     from conclave.engines.search.exploration import Exploration
 
 ELEMENT_PREFIX = "an element of "
-_USE_COUNTER_FOR = (
-    "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of"
-)
-_USE_COUNTER = f"{_USE_COUNTER_FOR} int"
 
 _MAX_SAMPLE = 80
 _MAX_SAMPLED_CELLS = 4_000
@@ -71,7 +71,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
         source, target = place.removeprefix(name)[1:-1].split("][")
         place, remedy = Advisor.of(model).describe_growing_link(name, source, target, _link_remedy(model, name, pump))
     else:
-        remedy = _variable_remedy(pump)
+        remedy = _variable_remedy(pump, model)
         holder = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0]
         field = place.rpartition("]")[2].lstrip(".")
         if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
@@ -129,7 +129,7 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     return f"To bound the model, {bound}"
 
 
-def _variable_remedy(pump: Pump) -> str:
+def _variable_remedy(pump: Pump, model: Model) -> str:
     place = pump.path
     rule = pump.rule
     names = [parameter.name for parameter in rule.parameters]
@@ -149,7 +149,7 @@ def _variable_remedy(pump: Pump) -> str:
             remedy = f"To bound the model, write {' and '.join(lines)}"
         if pump.size.name == NEGATIVE_INT_SIZE:  # a counter cannot decrease
             return remedy
-        return f"{remedy}. {_USE_COUNTER}"
+        return _or_counter(remedy, model, place)
 
     if place.startswith(ELEMENT_PREFIX):
         return f"To bound the model, write within(x < 3) in {rule.method}, where x is the number that it increases"
@@ -157,7 +157,20 @@ def _variable_remedy(pump: Pump) -> str:
         return f"{advice} within(len({var}) < 3)"
     if pump.size.name == NEGATIVE_INT_SIZE:
         return f"{advice} within({var} > -3)"
-    return f"{advice} within({var} < 3). {_USE_COUNTER}"
+    return _or_counter(f"{advice} within({var} < 3)", model, place)
+
+
+def _or_counter(bound: str, model: Model, path: str, declared: str = "int") -> str:
+    """Add the remedy that needs no bound. It alone decides loops with random choices."""
+    counter = f"declare Term = Counter() and use it in place of {declared}"
+    flows = (flow.slots for flow in countable_flows(model, ()))
+    slots = next((slots for slots in flows if set(slots) & set(re.findall(r"\w+", path))), None)
+    if slots is None:
+        return f"{bound}. Or, if the number is only compared, copied and increased, {counter}"
+    counter += f" wherever {join_with_or(dict.fromkeys(slots))} is declared"
+    if any(map(chooses_at_random, model.rules)):
+        return f"To cover any number of rounds, {counter}"
+    return f"{bound}. Or {counter}"
 
 
 def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
@@ -173,11 +186,10 @@ def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> st
         return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
     if is_falling:
         return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
-    if value_type.is_open:
-        counter = _USE_COUNTER
-    else:
-        counter = f"{_USE_COUNTER_FOR} {value_type}"
-    return f"To bound the model, write within({var} < 3) before each statement that increases {var}. {counter}"
+    bound = f"To bound the model, write within({var} < 3) before each statement that increases {var}"
+    if clock_of(model) is None and len(declared_timeouts(model)) > 1:
+        bound = f"First give each timeout its after=, since one may overtake another again and again. {bound}"
+    return _or_counter(bound, model, path, "int" if value_type.is_open else str(value_type))
 
 
 def _expression_for(path: str, node: str) -> str:
@@ -220,6 +232,8 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
 
     if not Traits.of(model).has_editable_rules:
         return more + SMALLER
+    if clock_of(model) is not None and model.networks and model.parameters[SLOW_LINKS]:
+        more += f"add {SLOW_LINKS}=0, which stops checking late messages, or "
     search = exploration.sample_search
     if search is None or search.depth < 3:
         return more + SMALLER
@@ -268,6 +282,8 @@ def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
         is_falling = extent < 0
         has_grown = first < middle < last and last >= max(_MIN_GROWN, 2 * first)
         if not has_grown or not _may_reach(part_type, _HEADROOM * extent):
+            continue
+        if part in model.networks and clock_of(model) is not None:  # a stall ends, and a bound would stop time
             continue
         if is_limited(model, part, is_falling, [*samples.values()][-1]):
             continue

@@ -9,7 +9,7 @@ from contextlib import suppress
 from itertools import combinations
 
 from conclave.base.errors import ModelFault
-from conclave.checking.timing.unordered import is_heartbeat, is_random
+from conclave.checking.timing.unordered import is_heartbeat
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
@@ -26,18 +26,11 @@ from conclave.semantics.traces.trace_text import node_name
 def describe_race(trace: Trace) -> str:
     """Return the most telling sentence about the timers of a run, or ""."""
     with suppress(ModelFault):  # a view that fails only costs the sentence
-        return next(_TimedRun(trace).sentences(), "")
+        return next(TimedRun(trace).sentences(), "")
     return ""
 
 
-def remedy_for_lockstep(trace: Trace) -> str:
-    """Say why nothing ends the ties in a loop without a leader; empty if it has none."""
-    with suppress(ModelFault):
-        return _TimedRun(trace).remedy_for_ties()
-    return ""
-
-
-class _TimedRun:
+class TimedRun:
     def __init__(self, trace: Trace) -> None:
         self._trace = trace
         self._model = trace.model
@@ -60,7 +53,9 @@ class _TimedRun:
         for first, second in self._ties():
             yield f"In every round, {first.step} and {second.step} expire {together}."
         yield from self._lost_races()
-        yield from self._desertions()
+        for step, timer, followed in self.desertions():
+            leader = node_name(self._model, followed)
+            yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
         if self._is_leaderless_loop():
             yield from self._endless_restarts()
 
@@ -118,8 +113,8 @@ class _TimedRun:
             if after is not None and not self._moment(after).waited(timer):
                 yield node_name(self._model, delivery.arguments[1].value)
 
-    def _desertions(self) -> Iterator[str]:
-        """Describe the timers by which a node gives up a live leader."""
+    def desertions(self) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
+        """Yield the expiries by which a node gives up a live leader, each with that leader."""
         if getattr(type(self._model), "leader_of", None) is Election.leader_of:
             return
         for step, timer in self._expiries:
@@ -128,8 +123,7 @@ class _TimedRun:
                 continue
             before, after = (self._followed(state, step.actor) for state in (step.before, step.state))
             if before in leaders and after != before:
-                leader = node_name(self._model, before)
-                yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
+                yield step, timer, before
 
     def _followed(self, state: State, node: Plain) -> Plain:
         return self._interpreter.evaluate(lambda m: m.leader_of(node), state)
@@ -155,27 +149,18 @@ class _TimedRun:
             if is_close and first.actor != second.actor:
                 yield first, second
 
-    def remedy_for_ties(self) -> str:
+    def ranges_against_ties(self) -> dict[str, tuple[int, int]]:
+        """Return a range wider than the latency for each timeout whose ties chance does not end."""
         tied = {step.number for tie in self._ties() for step in tie}
-        expiries = [(step, timer) for step, timer in self._expiries if step.number in tied]
-        fixed = [(step, timer) for step, timer in expiries if not self._moment(step.before).is_random(timer)]
-        if not fixed:
-            return ""
-
-        step, timer = fixed[0]
-        name = step.rule.method
-        resolution = self._clock.resolution
-        shortest, longest = (ticks * resolution for ticks in self._moment(step.before).duration(timer))
-        latency = self._clock.latency * resolution
-        wider = longest if longest - shortest > latency else shortest + max(shortest, latency + resolution)
-
-        problem = "in the loop, nodes time out together again and again, as in a split vote"
-        if len(fixed) < len(expiries):
-            problem += "; ties stop only if both timeouts are random"
-        if is_random(self._model, step.rule):
-            narrow = f"its range, {shortest} to {longest}, is no wider than the latency, {latency}"
-            return f"{problem}. {name} has random=True, but {narrow}; widen it, as in after=({shortest}, {wider})"
-        return f"{problem}. To let chance end that, give {name} after=({shortest}, {wider}), random=True"
+        latency = self._clock.latency
+        ranges = {}
+        for step, timer in self._expiries:
+            now = self._moment(step.before)
+            if step.number in tied and not now.is_random(timer):
+                shortest, longest = now.duration(timer)
+                wider = longest if longest - shortest > latency else shortest + max(shortest, latency + 1)
+                ranges[step.rule.method] = (shortest * self._clock.resolution, wider * self._clock.resolution)
+        return ranges
 
 
 def _name(timer: RuleTimer) -> str:

@@ -1,7 +1,7 @@
-"""Says which part of a run comes from the way in which timeouts without a duration expire, and proposes ``after=``."""
+"""Says which part of a run comes from the way in which timeouts without a duration expire."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 
 from conclave.checking.timing.without_durations import declared_timeouts
 from conclave.language.classes.bound_rules import Expiry
@@ -27,25 +27,23 @@ def is_heartbeat(model: Model, step: TraceStep) -> bool:
     return bool(step.sent) and {change.variable for change in step.changes} <= budget_names(model)
 
 
-def describe_overtaking(trace: Trace, needless: Collection[int] = ()) -> str:
-    """Name the timeout that most often expires while another one runs; empty if none does.
-
-    needless: the numbers of the early timeouts that are no cause, as another run does without them.
-    """
+def find_overtaking(trace: Trace) -> tuple[str, str] | None:
+    """Return the timeout that most often expires while another one runs, and that other one."""
     model = trace.model
     timeouts = declared_timeouts(model)
     unordered = {rule.name for rule in timeouts if is_users(rule) and mark_value(type(model), rule.name).after is None}
     if not unordered:
-        return ""
+        return None
 
     names = {rule.name for rule in timeouts}
     expiries = [step for step in trace if step.rule.method in names and not is_heartbeat(model, step)]
-    expiries = [step for step in expiries if step.rule.expiry is not Expiry.EARLY or step.number in needless]
+    expiries = [step for step in expiries if step.rule.expiry is not Expiry.EARLY]
+    interpreter = Interpreter(model)
 
     of_others = Counter[tuple[str, str]]()
     of_peers = Counter[tuple[str, str]]()
     for step in expiries:
-        for other in _running(model, timeouts, step):
+        for other in _running(interpreter, timeouts, step):
             if unordered.isdisjoint((step.rule.method, other.rule)):
                 continue
             if other.rule != step.rule.method:
@@ -53,16 +51,10 @@ def describe_overtaking(trace: Trace, needless: Collection[int] = ()) -> str:
             elif _timer_of(step.rule, other) != _timer_of(step.rule, step.step) and not is_random(model, step.rule):
                 of_peers[_timer_of(step.rule, step.step), _timer_of(step.rule, other)] += 1
 
-    for (first, second), _ in (of_others or of_peers).most_common(1):
-        return (
-            f"Timeouts without a duration have no order, so {first} expires while {second} is still waiting. If their "
-            "durations or a restart rule that out, write @timeout(..., after=...) and restart_timer."
-        )
-    return ""
+    return next((pair for pair, _ in (of_others or of_peers).most_common(1)), None)
 
 
-def _running(model: Model, timeouts: list[Rule], step: TraceStep) -> Iterable[Step]:
-    interpreter = Interpreter(model)
+def _running(interpreter: Interpreter, timeouts: list[Rule], step: TraceStep) -> Iterable[Step]:
     if interpreter.clocked is not None:
         timers = filter(interpreter.clocked.moment(step.before).runs, interpreter.clocked.clock.timers.values())
         steps = (Step(timer.timeout.rule.name, timer.draws[0]) for timer in timers)

@@ -20,7 +20,7 @@ from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
-from conclave.language.timeouts.budget import budget_of
+from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.interpreter import StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -47,7 +47,7 @@ def simplify_traces(
 
     explain: the properties whose counterexamples also get an explanation, the slowest part. None means all.
     deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are left unchanged.
-    may_search: whether to search the model again, with fewer faults or with stronger fairness.
+    may_search: whether to search the model again, with fewer faults.
     """
     if all(verdict.trace is None for verdict in result.verdicts):
         return result
@@ -109,11 +109,13 @@ def simplify_traces(
 
 
 def _describe_timers(verdict: Verdict, diagnosis: Diagnosis) -> str:
-    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or budget_of(verdict.trace.model) is None:
+    """Say what durations contribute to the run that is shown, unless it needs a fault of timing."""
+    trace = verdict.trace
+    if trace is None or verdict.outcome is not Outcome.VIOLATED or clock_of(trace.model) is None or diagnosis.timing:
         return ""
-    from conclave.checking.shrinking.timing_hints import describe_timers  # it imports NumPy
+    from conclave.checking.timing.races import describe_race
 
-    return describe_timers(verdict.trace, diagnosis)
+    return describe_race(trace)
 
 
 def _shrink_all(
@@ -125,9 +127,7 @@ def _shrink_all(
     if not todo:
         return result, {}
 
-    from conclave.checking.shrinking.fairness_hint import strong_fairness_hint
     from conclave.checking.shrinking.smallest import shrink
-    from conclave.checking.shrinking.timing_hints import describe_late_loop
     from conclave.checking.shrinking.variants import VariantSearch
 
     limit = _time_limit(result, deadline)
@@ -138,9 +138,6 @@ def _shrink_all(
     for name in diagnoses:
         with _attempt(result.model, None if deadline is None else limit):
             verdicts[name], diagnoses[name] = shrink(verdicts[name], search)
-            if name in explained:
-                hint = describe_late_loop(verdicts[name]) or strong_fairness_hint(verdicts[name], search)
-                diagnoses[name] = replace(diagnoses[name], hint=hint)
 
     interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted
     notes = (*result.notes, *_notes_on_replaced_ends(todo, verdicts))

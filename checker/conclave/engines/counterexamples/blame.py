@@ -25,6 +25,7 @@ from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name
@@ -274,7 +275,7 @@ class BlameAnalysis:
             is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
             # Without a step for which it waits, time would stop, and any property could hold.
             is_urgent = step.rule.timing is Timing.PROMPT or (step.rule.expiry and clock_of(self.trace.model))
-            if is_algorithm and step.rule.network is None and not is_urgent:
+            if is_algorithm and step.rule.network is None and not is_urgent and not chooses_at_random(step.rule):
                 occurrences.setdefault(step.step, []).append(step.number)
 
         needed = islice(filter(self.counterfactual.holds_without, occurrences), MAX_ESSENTIAL_STEPS)

@@ -27,6 +27,8 @@ from conclave.language.formulas.formula import (
     Implies,
     Not,
     Or,
+    StepAtom,
+    always_eventually,
     atoms_of,
     is_ctl,
     is_propositional,
@@ -43,6 +45,7 @@ from conclave.semantics.traces.trace import Trace, TraceStep
 
 MAX_STATES = 1000
 """The state budget for explaining one run, about half a second of work."""
+_EXCLUDED = "_excluded"
 
 
 @dataclass(frozen=True)
@@ -131,7 +134,8 @@ class Continuations:
     def always_satisfy(self, run: Sequence[RunPoint], formula: Formula, excluded: Step | None = None) -> bool:
         """Return whether an LTL formula holds on every fair extension of the run.
 
-        excluded: a step that the extensions never take and that is exempt from fairness.
+        excluded: a step that the extensions never take and that is exempt from fairness. One of them must be fair
+            without that exemption, since the model has no run that avoids the step otherwise.
         """
         observer = Observer(self.model)
         goals = _sufficient_goals(formula)
@@ -141,6 +145,7 @@ class Continuations:
         edges = [[(point.step, number)] for number, point in enumerate(run[1:], start=1) if point.step is not None]
         numbers = {states[-1]: len(states) - 1}
 
+        owing = set[int]()
         while len(edges) < len(states):
             state = states[len(edges)]
             outgoing = list[tuple[Step, int]]()
@@ -151,6 +156,7 @@ class Continuations:
 
             for outcome in self.outcomes(state):
                 if outcome.step == excluded:
+                    owing.add(len(edges))
                     continue
                 if outcome.state is None:
                     raise ReplayError("the run can go on to a fault of the model")
@@ -162,10 +168,21 @@ class Continuations:
             if not outgoing and self._interpreter.is_at_horizon(state):
                 raise ReplayError("the run can go on to the horizon")
             edges.append(outgoing)
-        return self._holds(observer, states, edges, formula)
+
+        holds = self._holds(observer, states, edges, formula)
+        if not holds or excluded is None or not owing:
+            return holds
+        for number in owing:  # for fairness, it only matters that the step is enabled
+            edges[number].append((excluded, number))
+        return not self._holds(observer, states, edges, always_eventually(StepAtom(_EXCLUDED)), excluded)
 
     def _holds(
-        self, observer: Observer, states: list[State], edges: list[list[tuple[Step, int]]], formula: Formula
+        self,
+        observer: Observer,
+        states: list[State],
+        edges: list[list[tuple[Step, int]]],
+        formula: Formula,
+        excluded: Step | None = None,
     ) -> bool:
         """Model-check the formula on the fair runs of an explicit graph."""
         labels = {step: number for number, step in enumerate(dict.fromkeys(step for out in edges for step, _ in out))}
@@ -178,7 +195,9 @@ class Continuations:
             name: np.array([observer.holds(atom, state) for state in states], np.bool_)
             for name, atom in atoms_of(formula).items()
         }
-        steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
+        named = [name for name in steps_of(formula) if name != _EXCLUDED]
+        steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in named}
+        steps[_EXCLUDED] = np.array([step == excluded for step in labels], np.bool_)
         steps[ANY_FAULT] = np.zeros(len(labels), np.bool_)  # those of the run are given, and no extension has one
         return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
 
@@ -270,7 +289,7 @@ class Counterfactual:
         return False
 
     def holds_without(self, step: Step) -> bool:
-        """Return whether the LTL formula holds on every fair run that avoids ``step`` from the start of the loop on."""
+        """Return whether the LTL formula holds if runs avoid ``step`` from the loop on, and a fair run does."""
         assert self.trace.loop_start is not None and isinstance(self.prop, Formula)
         with suppress(ConclaveError, ReplayError):
             return self._continuations.always_satisfy(self._prefix(self.trace.loop_start), self.prop, excluded=step)

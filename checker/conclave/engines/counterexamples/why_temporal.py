@@ -151,13 +151,6 @@ def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     return "no time passes, because an urgent step (prompt=True) is always enabled"
 
 
-def explain_fair_loop(trace: Trace) -> str:
-    """Return the *Why* of a loop without a single cause: the steps that drive it, which are mostly timeouts."""
-    loop = trace.steps[trace.loop_start :]
-    driving = [step for step in loop if step.received is None and step.rule.timing is not Timing.TICK]
-    return f"Nothing keeps {_describe_rules(trace, driving or loop)} from repeating, and fairness forces no other step."
-
-
 def _describe_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
     parts = []
     for rule in dict.fromkeys(step.rule.name for step in loop):

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
 from conclave.engines.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
+from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
@@ -127,6 +128,8 @@ class _InvariantExplainer:
             if not change:
                 return f"{self.faults.name(party)} restarts in step {step.number}"
             trigger = ", when it restarts"
+        elif step.rule.expiry is Expiry.EARLY and step.number not in self.counterfactual.needless:
+            trigger = f", when {step.rule.method} expires early"
         elif step.received is not None and step.actor is not None:
             trigger = f", after {self.faults.describe_receipt(step.received)}"
 

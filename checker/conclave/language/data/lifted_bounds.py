@@ -20,6 +20,8 @@ COUNTED = "spread of counted numbers"
 """Name of the size that marks a counted model."""
 COUNTED_SLOT = "counted "
 """Prefix of the size of a slot that holds a counter. Its value is the same for slots that exchange numbers."""
+LEAST_SPREAD = "least spread"
+"""Name of the size that widens the declared counters."""
 _SLOT = "__slot__"
 
 
@@ -38,6 +40,8 @@ def lifted_end(model: Any, end: int) -> int:
 
 def lifted_spread(model: Any, spread: int) -> int:
     """Return the spread of a counter in ``model``."""
+    if hasattr(model, "parameters"):
+        spread = max(spread, size_overrides(model).get(LEAST_SPREAD, 0))
     return Ceiling(max(spread, size_overrides(model)[LIFTED] - 1)) if is_lifted(model) else spread
 
 

@@ -186,7 +186,7 @@ def foreign_call(function: Any, name: str, node: Node, model: Model) -> ModelMis
     remedy = _REMEDIES.get(name.rpartition(".")[2], "write out what you need as a method or a function of your own")
     if module == "random" or name.startswith("random.") or ".random." in name:
         nodes = "Election.Node" if isinstance(model, Election) else "Node"
-        remedy = f"draw a parameter of the rule: @rule(i={nodes}, x=Uniform(Range(6))), and add x to the method"
+        remedy = f"draw a parameter of the rule: @rule(i={nodes}, x=Uniform(Range(6))) for 0 to 5; add x to the method"
     elif name.rpartition(".")[2] == "sleep":
         remedy = "delete the call, since any time may pass between two steps; to wait, use @timeout or a Timer"
     elif module == "time" or name.startswith("datetime."):

@@ -125,7 +125,6 @@ class ExplorerEngine(Engine):
         system: TransitionSystem | None = None,
         on_slice: Callable[[Exploration], None] | None = None,
     ) -> Run:
-        from conclave.checking.hints.common_mistakes import violation_hints
         from conclave.semantics.frontend.class_body import unchecked_predicates
 
         if not request.option(CHANCES) and (request.option(UNTIL) or request.option(UMB)):
@@ -158,7 +157,7 @@ class ExplorerEngine(Engine):
         return replace(
             result,
             figures=replace(result.figures, total=request.deadline.elapsed),
-            notes=(*result.notes, *violation_hints(result), *_persistence_notes(exploration)),
+            notes=(*result.notes, *_persistence_notes(exploration)),
             left_out={**result.left_out, **chosen.left_out, **unchecked},
         )
 

@@ -1,0 +1,89 @@
+"""Collects the suggestions for a result, has them tried, and words those that remain."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, Deadline
+from conclave.base.errors import ConclaveError
+from conclave.checking.advice import bounds, claims, terms, timing
+from conclave.checking.advice.suggestion import Price, Suggestion
+from conclave.checking.advice.trials import Finding, Trial, run_trials
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+SECONDS = 0.9
+"""For all suggestions and trials. The rest of a second is for noticing the deadline, and ending the workers."""
+
+_FOR_ALL_SUBJECTS = (
+    claims.ignore_bad_luck,
+    claims.name_repeated_draw,
+    timing.end_early_timeouts,
+    claims.disclaim_recovery,
+)
+_FOR_OWN_RULES = (
+    bounds.widen_spread,
+    timing.break_ties,
+    timing.give_durations,
+    timing.declare_timeouts,
+    timing.restart_timers,
+    timing.add_timeout,
+    timing.assume_synchrony,
+    timing.assume_urgency,
+    claims.assume_strong_fairness,
+    claims.need_majority,
+    bounds.declare_bound,
+    terms.declare_term,
+    claims.take_turns,
+)
+_MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
+"""These mostly fail along with termination or recovery, and for the same reason."""
+
+
+def advise(request: Request, result: Run) -> list[str]:
+    """Return the advice, with that which weakens the check last."""
+    deadline = Deadline(0 if result.interrupted else SECONDS)
+    trials = sorted(_trials(request, result), key=lambda trial: trial.suggestion.price)
+    run_trials(trials, deadline)
+
+    lines = (_describe(trial) for trial in trials if not _has_better(trial, trials))
+    return list(filter(None, lines))
+
+
+def _failures(result: Run) -> list[Verdict]:
+    failed = [v for v in result.with_traces if v.outcome is Outcome.VIOLATED or v.cause is Cause.HORIZON]
+    if any(verdict.property in ("termination", "recovery") for verdict in failed):
+        return [verdict for verdict in failed if verdict.property not in _MINOR]
+    return failed
+
+
+def _trials(request: Request, result: Run) -> Iterator[Trial]:
+    """Yield the first suggestion of each kind, for all the verdicts that call for one."""
+    sized = replace(request, model=result.model)
+    is_editable = Traits.of(result.model).has_editable_rules and not claims.is_shipped(result.model)
+    for suggest in (*_FOR_ALL_SUBJECTS, *(_FOR_OWN_RULES if is_editable else ())):
+        made: list[tuple[Suggestion, Verdict]] = []
+        for verdict in _failures(result):
+            assert verdict.trace is not None
+            with suppress(ConclaveError):  # the model may fail off the counterexample
+                made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
+        if made:
+            first = made[0][0]
+            yield Trial(sized, first, [verdict for _, verdict in made], Finding(first.text))
+
+
+def _has_better(trial: Trial, trials: list[Trial]) -> bool:
+    """Return whether a suggestion drops a property that another one makes hold."""
+    cured = {name for other in trials for name in other.finding.cured}
+    return trial.suggestion.price is Price.DROPPED_PROPERTY and trial.failed[0].property in cured
+
+
+def _describe(trial: Trial) -> str:
+    suggestion = trial.suggestion
+    finding = trial.finding
+    if finding.result is not None:
+        return f"{finding.text}. Tried: {finding.result}" if finding.result else suggestion.otherwise
+    if suggestion.is_guess:
+        return ""
+    return finding.text if suggestion.change is None else f"{finding.text}. The trial of that did not finish"

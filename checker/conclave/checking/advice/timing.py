@@ -1,0 +1,272 @@
+"""Suggestions on time: timeouts, their durations and restarts, and the assumptions of a synchronous algorithm.
+
+Each public function reads one counterexample for a symptom. A remedy that only changes a decorator or a parameter has
+a trial. One that adds a timeout or a call of ``restart_timer`` has none, since only the author knows where that goes.
+Durations come before assumptions on timing, because they remove the runs that no real timer has, and no others.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import islice
+from random import Random
+from typing import Any
+
+from conclave.checking.advice.bounds import declare_bound
+from conclave.checking.advice.claims import PROGRESS
+from conclave.checking.advice.suggestion import Price, Suggestion
+from conclave.checking.advice.views import lasting_states, leaders_in, live_nodes, most_lasting_leaders, view
+from conclave.checking.shrinking.fault_counts import count_faults
+from conclave.checking.shrinking.variants import Variant
+from conclave.checking.timing.races import TimedRun
+from conclave.checking.timing.unordered import find_overtaking, is_heartbeat, is_users
+from conclave.checking.timing.urgency import has_clock
+from conclave.checking.timing.without_durations import declared_timeouts
+from conclave.engines.counterexamples.confirm import Observer
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.marks import mark_value
+from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, budget_of
+from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.random_loops import random_rules_in_loop
+from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import join_with_and, join_with_or
+
+_SAMPLED_STEPS = 60
+"""The length of the random run that shows which timeouts are heartbeats."""
+_SPLIT_VOTE = "in the loop, nodes time out together again and again, as in a split vote"
+_HEARTBEATS = (
+    "let the leader send heartbeats from a @timeout(after=...), keep a longer one running at each follower, and call "
+    "restart_timer on each heartbeat (see conclave help heartbeat)"
+)
+
+
+def _loop(trace: Trace) -> Sequence[TraceStep]:
+    """Return the steps of a loop that timing may end. One with random choices is ended by chance."""
+    return () if trace.loop_start is None or random_rules_in_loop(trace) else trace.steps[trace.loop_start :]
+
+
+def _redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Variant:
+    marks = ((name, replace(mark_value(type(model), name), **fields)) for name, fields in changes.items())
+    return Variant(marks=tuple(marks))
+
+
+def _without_duration(model: Model) -> list[str]:
+    own = [rule.name for rule in declared_timeouts(model) if is_users(rule)]
+    return [name for name in own if mark_value(type(model), name).after is None]
+
+
+def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    model = trace.model
+    loop = _loop(trace)
+    if loop and clock_of(model) is not None:
+        if ranges := TimedRun(trace).ranges_against_ties():
+            edits = " and ".join(f"{name} after={after}, random=True" for name, after in ranges.items())
+            change = _redecorated(model, {name: {"after": after, "is_random": True} for name, after in ranges.items()})
+            yield Suggestion(f"{_SPLIT_VOTE}. To let chance end that, give {edits}", change)
+        return
+
+    ties = [step for step in loop if step.rule.expiry is Expiry.TOGETHER]
+    if any(step.rule.expiry and not is_heartbeat(model, step) for step in loop):  # that is the likelier cause
+        ties = [step for step in ties if not is_heartbeat(model, step)]
+    if names := sorted({step.rule.method for step in ties}):
+        text = f"{_SPLIT_VOTE}. If chance ends that, give {join_with_and(names)} random=True"
+        change = _redecorated(model, {name: {"is_random": True} for name in names})
+        yield Suggestion(text, change, is_guess=most_lasting_leaders(trace) > 0)
+
+
+def give_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    """Only the author knows the durations, so the trial is of an example."""
+    model = result.model
+    names = _without_duration(model)
+    if not names:
+        return
+    has_several = len(declared_timeouts(model)) > 1
+    beats = _heartbeats(trace) if has_several else []
+    overtaking = find_overtaking(trace)
+    if overtaking is None and not (beats and count_faults(trace)[EARLY_TIMEOUTS]):
+        return
+
+    effect = "" if overtaking is None else f", so {overtaking[0]} expires while {overtaking[1]} is still waiting"
+    text = f"timeouts without a duration have no order{effect}. Give {join_with_and(names)} after="
+    waits = [name for name in names if name not in beats]
+    if clock_of(model) is not None:
+        yield Suggestion(f"{text}, too")
+    elif beats and waits:
+        example = {name: 1 if name in beats else _duration(model, name, 2) for name in names}
+        restart = f"restart_timer(self.{waits[0] if len(waits) == 1 else 'NAME'}, i)"
+        yield Suggestion(
+            f"{text} in small numbers, such as {_describe_durations(example)}, and call {restart} wherever a message "
+            f"resets that timer{_staying_synchronous(model)}"
+        )
+    elif has_several:
+        text += f" in small numbers, in the order of their real lengths{_staying_synchronous(model)}"
+        yield _with_durations(model, text, names, names[::-1])
+    elif trace.loop_start is None and not count_faults(trace)[EARLY_TIMEOUTS]:
+        yield Suggestion(
+            f"{names[0]} expires at the nodes in any order. If they wait for different times, give it "
+            f"after=lambda m, i: ...{_staying_synchronous(model)}"
+        )
+
+
+def _staying_synchronous(model: Model) -> str:
+    is_synchronous = clock_of(model) is None and budget_of(model) == 0
+    return f". Then {SLOW_LINKS}=0 takes the place of {EARLY_TIMEOUTS}=0" if is_synchronous else ""
+
+
+def _with_durations(model: Model, text: str, order: list[str], *others: list[str]) -> Suggestion:
+    example = {name: _duration(model, name, 2 * k + 1) for k, name in enumerate(order)}
+    change = _redecorated(model, {name: {"after": after} for name, after in example.items()})
+    return Suggestion(
+        text,
+        replace(change, budgets=((SLOW_LINKS, 0), (EARLY_TIMEOUTS, 0))),
+        f"{_describe_durations(example)}, {SLOW_LINKS}=0",
+        retry=lambda _: _with_durations(model, text, *others) if others else None,
+    )
+
+
+def _duration(model: Model, name: str, shortest: int) -> object:
+    return (shortest, shortest + 1) if mark_value(type(model), name).is_random else shortest
+
+
+def _describe_durations(durations: Mapping[str, object]) -> str:
+    return ", ".join(f"after={after} for {name}" for name, after in durations.items())
+
+
+def _heartbeats(trace: Trace) -> list[str]:
+    """Return the timeouts by which a leader sends and goes on leading, in a random run without faults."""
+    interpreter = Interpreter(trace.model)
+    rules = {rule.name: rule for rule in trace.model.rules if rule.kind is not RuleKind.FAULT}
+    run = random_run(
+        interpreter,
+        trace.initial,
+        Random(0),
+        lambda state, step: interpreter.perform(state, step) if step.rule in rules else None,
+    )
+    names = []
+    for state, outcome in islice(run, _SAMPLED_STEPS):
+        if outcome is None or outcome.state is None or not outcome.sent:
+            continue
+        if all(outcome.sent[0].source in leaders_in(trace, one) for one in (state, outcome.state)):
+            names.append(rules[outcome.step.rule].method)
+    return [rule.name for rule in declared_timeouts(trace.model) if rule.name in names]
+
+
+def declare_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    """Find the rules in a loop that look like timeouts."""
+    model = trace.model
+    timeouts = {rule.name for rule in declared_timeouts(model)}
+    plain = [step for step in _loop(trace) if step.rule.kind is RuleKind.RULE and step.rule.method not in timeouts]
+    sending = [step.rule for step in plain if step.sent and step.changes and step.rule.timing is Timing.LATE]
+    names = sorted({rule.name for rule in sending if is_users(rule)})
+    if not names or (has_clock(model) and clock_of(model) is None):
+        return
+
+    text = (
+        f"in the loop, {join_with_and(names)} can repeat at any moment. If that stands for a timeout, write "
+        "@timeout in place of @rule, with its duration as after=, and random=True if that is random"
+    )
+    if timeouts or len(names) > 1:  # the order of their durations matters
+        yield Suggestion(text)
+        return
+    change = _redecorated(model, {names[0]: {"is_timeout": True, "is_random": True, "fairness": Fairness.STRONG}})
+    yield Suggestion(text, change, "@timeout(..., random=True)")
+
+
+def restart_timers(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    if clock_of(trace.model) is None or "restart_timer" in names_in_user_code(type(result.model)):
+        return
+    if count_faults(trace).keys() - {"crashes"}:  # the node may have had a reason
+        return
+    for step, timer, _ in islice(TimedRun(trace).desertions(), 1):
+        arguments = ", ".join([f"self.{step.rule.method}", *(argument.name for argument in timer.arguments)])
+        yield Suggestion(
+            f"nothing restarts {step.rule.method}. Call restart_timer({arguments}) when a node hears from its leader, "
+            "which sends heartbeats from a shorter @timeout(after=...)"
+        )
+
+
+def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    """Find nodes that wait forever: for a leader that is gone, or for the end of an election."""
+    if verdict.property not in PROGRESS or verdict.outcome is not Outcome.VIOLATED or most_lasting_leaders(trace):
+        return
+    if any(declare_bound(result, verdict, trace)):
+        return
+    last = trace.states[-1]
+    live = live_nodes(trace, last)
+    followed = {view(trace, state, "leader_of", i) for state in lasting_states(trace) for i in live}
+    if live and followed <= {*trace.nodes} - {*live}:
+        yield Suggestion(f"all live nodes follow a leader that is down. To notice that, {_HEARTBEATS}")
+    elif len(followed - {None}) == 1 and followed & {*live} and "suspects" in names_in_user_code(type(result.model)):
+        problem = "a node follows one that is up but no longer leads, for which suspects is false"
+        yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
+    elif trace.loop_start == len(trace) and 2 * len(live) > len(trace.nodes) and any(step.sent for step in trace):
+        text = "the nodes wait forever. Add a @timeout(after=...) that starts the election again while a node waits"
+        if timeouts := [rule.name for rule in declared_timeouts(trace.model)]:
+            text += f", and give {join_with_and(timeouts)} a much shorter after={_staying_synchronous(result.model)}"
+        yield Suggestion(text)
+
+
+def end_early_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    if not isinstance(budget_of(trace.model), AnyTiming):
+        return
+    timeouts = {rule.name for rule in declared_timeouts(trace.model)}
+    if any(step.rule.name in timeouts for step in _loop(trace)):
+        text = "with early_timeouts=any, timeouts expire early forever; early_timeouts=unlimited assumes that they stop"
+        yield Suggestion(text, Variant(((EARLY_TIMEOUTS, UNLIMITED),)), price=Price.ASSUMPTION)
+
+
+def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    budget = EARLY_TIMEOUTS if clock_of(trace.model) is None else SLOW_LINKS
+    if budget_of(trace.model) is None or not count_faults(trace)[budget] or verdict.outcome is not Outcome.VIOLATED:
+        return
+    if getattr(type(result.model), "term_of", Election.term_of) is not Election.term_of:
+        return  # terms are there to cope with late messages, so this is a bug
+    text = (
+        f"if the algorithm is synchronous by design, add {budget}=0 to the command; that stops checking late "
+        "messages, which a real network has"
+    )
+    yield Suggestion(text, Variant(((budget, 0),)), f"{budget}=0", Price.ASSUMPTION)
+
+
+def assume_urgency(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    has_loop = trace.loop_start not in (None, len(trace))
+    if (has_loop or clock_of(trace.model) is not None) and (suggestion := _with_urgency((), trace)):
+        yield suggestion
+
+
+def _with_urgency(urgent: tuple[str, ...], trace: Trace | None) -> Suggestion | None:
+    """Add the steps that are late in a run to those that are ``urgent`` already."""
+    if trace is None or not (late := _late_steps(trace)):
+        return None
+    names = (*urgent, *late)
+    return Suggestion(
+        f"time passes while {join_with_or(names)} is enabled; prompt=True would assume that such a step is never late, "
+        "and so remove these runs from every check",
+        _redecorated(trace.model, {name: {"timing": Timing.PROMPT} for name in names}),
+        price=Price.ASSUMPTION,
+        is_guess=trace.loop_start is None and bool(count_faults(trace)),
+        retry=lambda found: _with_urgency(names, found.trace),
+    )
+
+
+def _late_steps(trace: Trace) -> list[str]:
+    """Return the user's rules that wait while time passes: in the loop of a run, if it has one."""
+    model = trace.model
+    may_be_late = [rule for rule in model.rules if rule.is_fair and rule.timing is Timing.LATE and is_users(rule)]
+    if clock_of(model) is not None:  # durations and the latency bound the others
+        may_be_late = [rule for rule in may_be_late if rule.expiry is None and rule.network is None]
+    if not may_be_late:
+        return []
+
+    observer = Observer(model)
+    ticks = (step for step in _loop(trace) or trace if step.rule.timing is Timing.TICK)
+    waiting = {step.rule for tick in ticks for step in observer.enabled(tick.before)}
+    return list(dict.fromkeys(rule.method for rule in may_be_late if rule.name in waiting))

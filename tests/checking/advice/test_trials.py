@@ -1,0 +1,151 @@
+"""Advice and *Why* say only what is so. The reference is a check of the source after the edit."""
+
+import re
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave import check
+from conclave.checking.advice import advise
+from conclave.command.main import main
+from tests.checking.hints.test_advice import HEAD, RESTLESS, STARVED
+from tests.language.snippets import load_class
+from tests.random_cases import cases
+
+pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("trials")]
+
+
+def explore(body, **parameters):
+    return check(load_class(HEAD + body), engine="explorer", **parameters)
+
+
+def advice_on(word, run):
+    return next((note for note in run.notes if word in note and not note.startswith("assumed")), "")
+
+
+TIES = """
+    claims = ("termination",)
+    stands = Map(Node, bool)
+    net = Network(Node, carries=bool)
+    @timeout(i=Node)
+    def stand(self, i):
+        when(not self.stands[i] and not any(self.leads.values()))
+        self.stands[i] = True
+        self.net.send(i, 1 - i, True)
+    @receive(net)
+    def on_request(self, i, sender, message):
+        if message:
+            self.leads[sender] = {wins} and not self.stands[i]
+            self.net.send(i, sender, False)
+        else:
+            self.stands[i] = False
+"""
+
+
+@pytest.mark.parametrize("wins", ["True", "False", "i == 0"])
+def test_random_is_offered_if_and_only_if_it_helps(wins):
+    body = TIES.format(wins=wins)
+    advice = advice_on("random=True", explore(body, early_timeouts=0))
+    helps = explore(body.replace("@timeout(i=Node", "@timeout(i=Node, random=True"), early_timeouts=0).holds
+    assert bool(advice) == advice.endswith("termination holds") == helps
+
+
+CLIMBS = """
+    claims = ("termination",)
+    term = Map(Node, Counter(spread={spread}))
+    turns = Var(Range(20))
+    @rule
+    def climb(self):
+        when(not self.leads[0])
+        self.term[0] += 1
+        self.turns += 1
+        self.leads[0] = self.turns == {height} and self.term[0] > self.term[1]
+"""
+
+
+@pytest.mark.middle
+@settings(max_examples=cases(8))
+@given(st.integers(1, 3), st.integers(4, 15))
+def test_the_spread_that_is_named_suffices(spread, height):
+    advice = advice_on("Counter(spread=", explore(CLIMBS.format(spread=spread, height=height)))
+    assert int(re.search(r"with spread=(\d+), termination holds", advice)[1]) >= height
+
+
+def test_a_trial_goes_on_with_the_rule_that_starves_next():
+    body = STARVED.replace("when(self.is_open", "when(self.is_ready and self.is_open")
+    body += """
+    is_ready = Var(bool)
+    @rule
+    def prepare(self):
+        when(self.is_open and not self.is_ready)
+        self.is_ready = True
+"""
+    assert re.search("on prepare and take .* termination holds", advice_on("strong", explore(body)))
+
+
+def test_no_advice_accepts_a_split_brain():
+    run = explore(RESTLESS.replace("j == i", "j == i or self.leads[j]"), properties="recovery")
+    assert run.violated and not advice_on("all_but", run) and not advice_on("takes_turns", run)
+
+
+def test_verdicts_are_printed_before_the_trials_and_a_dropped_property_comes_last(tmp_path, capsys, monkeypatch):
+    printed = []
+    monkeypatch.setattr(advise, "run_trials", lambda *_: printed.append(capsys.readouterr().out))
+    file = tmp_path / "restless.py"
+    file.write_text(HEAD + RESTLESS)
+    main(["run", str(file), "--engine", "explorer"])
+    advice = capsys.readouterr().out
+    assert "✗ recovery" in printed[0] and "takes_turns" not in printed[0]
+    assert advice.index("takes_turns") < advice.index("all_but") and "Tried" not in advice
+
+
+SNATCHES = """
+    claims = ("recovery",)
+    holder = Var(Node)
+    @timeout(i=Node)
+    def snatch(self, i):
+        when(not self.leads[i] and (i == self.holder or {reason}))
+        self.holder = i
+        for j in self.Node:
+            self.leads[j] = j == i
+    def leader_of(self, i):
+        return self.holder
+"""
+
+
+@pytest.mark.parametrize("faults", [{"links": "any"}, {"cut_links": 1}, {"crashes": 1}])
+@pytest.mark.parametrize("reason", ["True", "self.suspects(i, self.holder)"])
+def test_no_fault_is_needed_only_if_the_model_fails_without_faults(reason, faults):
+    why = explore(SNATCHES.format(reason=reason), n=3, early_timeouts=1, **faults).verdict("recovery").why
+    assert "No fault is needed" not in why or reason == "True"
+
+
+@pytest.mark.parametrize("fair", ['"weak"', '"strong"', "None"])
+def test_a_step_is_blamed_only_if_a_fair_run_avoids_it(fair):
+    body = SNATCHES.format(reason="True").replace("@timeout(i=Node", f"@rule(i=Node, fair={fair}")
+    why = check(load_class(HEAD.replace("bool)", "bool, initial=[True, False])") + body)).verdict("recovery").why
+    assert ("would hold" in why) == (fair == "None")
+
+
+def test_why_names_the_early_timeout_that_makes_a_leader():
+    body = """
+    claims = ("uniqueness",)
+    @rule(i=Node)
+    def take(self, i):
+        when(i == 0 and not any(self.leads.values()))
+        self.leads[0] = True
+        self.net.send(0, 1, True)
+    net = Network(Node, carries=bool)
+    has_heard = Var(bool)
+    @receive(net)
+    def on_leader(self, i, sender, message):
+        self.has_heard = True
+    @timeout(i=Node)
+    def give_up(self, i):
+        when(i == 1 and not self.has_heard)
+        self.leads[1] = True
+"""
+    run = explore(body)
+    assert "when give_up expires early" in run.verdict("uniqueness").why
+    assert advice_on("stops checking late messages", run).endswith("with early_timeouts=0, uniqueness holds")
