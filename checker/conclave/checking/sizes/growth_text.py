@@ -119,7 +119,7 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
             return "Let a fair @receive take these messages, if only to ignore them; a bound on the link stops time"
     plain = [other for other in repeated if other.kind is RuleKind.RULE and other.expiry is None]
     if timers := [other.name for other in plain if other.timing is Timing.LATE and not belongs_to_environment(other)]:
-        remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule"
+        remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule, and give it after="
         return f"{remedy}. Or, to bound the model, {bound}"
     if rule.timing is Timing.PROMPT:
         return (
@@ -181,7 +181,10 @@ def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> st
     else:
         var = _expression_for(path, "i")
     if name in model.networks:
-        return f"To bound the model, write within(self.{name}.count(source, target) < 2) before each send"
+        return (
+            "If a step sends periodically, make it a @timeout(..., after=...), which bounds the delay of messages. "
+            f"Or, to bound the model, write within(self.{name}.count(source, target) < 2) before each send"
+        )
     if not isinstance(value_type, IntType):
         return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
     if is_falling:

@@ -46,6 +46,8 @@ from conclave.semantics.traces.trace import Trace, TraceStep
 MAX_STATES = 1000
 """The state budget for explaining one run, about half a second of work."""
 _EXCLUDED = "_excluded"
+_IDLE = Step("", ())
+"""Stays in a state in which no step has to be taken."""
 
 
 @dataclass(frozen=True)
@@ -167,6 +169,8 @@ class Continuations:
 
             if not outgoing and self._interpreter.is_at_horizon(state):
                 raise ReplayError("the run can go on to the horizon")
+            if all(observer.fairness_group(step) < 0 for step, _ in outgoing):
+                outgoing.append((_IDLE, len(edges)))
             edges.append(outgoing)
 
         holds = self._holds(observer, states, edges, formula)
@@ -187,7 +191,8 @@ class Continuations:
         """Model-check the formula on the fair runs of an explicit graph."""
         labels = {step: number for number, step in enumerate(dict.fromkeys(step for out in edges for step, _ in out))}
         used = [labels[step] for out in edges for step, _ in out]
-        fairness = FairnessGroups.from_array([observer.fairness_group(step) for step in labels], observer.kinds)
+        groups = [-1 if step is _IDLE else observer.fairness_group(step) for step in labels]
+        fairness = FairnessGroups.from_array(groups, observer.kinds)
         targets = [target for outgoing in edges for _, target in outgoing]
         graph = Graph.from_arrays(np.cumsum([0, *map(len, edges)]), targets, used, [0])
 
@@ -196,7 +201,9 @@ class Continuations:
             for name, atom in atoms_of(formula).items()
         }
         named = [name for name in steps_of(formula) if name != _EXCLUDED]
-        steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in named}
+        steps = {
+            name: np.array([step is not _IDLE and observer.is_named(step, name) for step in labels]) for name in named
+        }
         steps[_EXCLUDED] = np.array([step == excluded for step in labels], np.bool_)
         steps[ANY_FAULT] = np.zeros(len(labels), np.bool_)  # those of the run are given, and no extension has one
         return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
