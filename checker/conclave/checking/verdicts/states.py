@@ -107,7 +107,7 @@ def exploration_result(exploration: Exploration) -> Run:
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
     details = ["from disk"] if exploration.search.on_disk else []
-    if exploration.system.obsolete:
+    if exploration.system.ignored:
         details.append("without obsolete messages")
     persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:

@@ -27,7 +27,7 @@ from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, check
 from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from
 from conclave.engines.liveness.graph.fairness import FairnessGroups
-from conclave.engines.liveness.graph.labels import Labels, queues_with_unstable_head
+from conclave.engines.liveness.graph.labels import Labels, is_tick, queues_with_unstable_head
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
 from conclave.engines.liveness.graph.scc import find_sccs, has_cycle
 from conclave.engines.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
@@ -36,6 +36,7 @@ from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_h
 from conclave.engines.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
 from conclave.engines.liveness.ltl.shapes import conjuncts, shape_of
 from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.counters import counter_types
 from conclave.language.data.types import CounterType, FifoLeaf
 from conclave.language.formulas.formula import (
@@ -55,7 +56,7 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.transitions.expr import Expr, Terms
-from conclave.semantics.transitions.system import Predicate
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.engines.search.memory.state_graph import StateGraph
@@ -100,7 +101,9 @@ class RunGraph:
         raw = exploration.graph or build_graph(search, request.threads, _reporter(exploration))
         exploration.graph = None  # the labels may be renumbered in place
 
-        heads = _fifo_heads(exploration)
+        if exploration.system.ignored and not _ticks_in_each_cycle(raw, exploration.system):
+            raise NoConcreteRun("without its ignored messages, the fairness of a cycle is not known")
+        heads = {} if exploration.system.ignored else _fifo_heads(exploration)
         self._beyond = self._find_cut_steps(raw, heads)
         may_pay = bool(exploration.model.counting or exploration.system.reduction)
         self.is_acyclic = may_pay and _is_acyclic(raw, self._first_horizon)
@@ -340,18 +343,10 @@ class RunGraph:
         return self.exploration.decode_path(*self._packed_path(initial, steps))
 
     def _packed_path(self, initial: int, steps: Steps) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
-        variant = self._variants.get("ltl") or self.ltl_graph
-        number = initial
-        sources = []
-        labels = []
-        for label, target in steps:
-            if label != STUTTER and label < self.labels.steps:
-                sources.append(number)
-                labels.append(self.labels.original(label))
-            number = variant.original(target)
-
-        states = np.stack([self.exploration.search.state(source) for source in sources or [initial]])
-        return states, np.array(labels, np.uint32)
+        taken = [(label, target) for label, target in steps if label != STUTTER and label < self.labels.steps]
+        numbers = [initial, *(target for _, target in taken)]
+        states = np.stack([self.exploration.search.state(number) for number in numbers])
+        return states, np.array([self.labels.original(label) for label, _ in taken], np.uint32)
 
     def is_cut_short(self, lasso: Lasso) -> bool:
         """Return whether a counterexample enters the sink state."""
@@ -380,6 +375,13 @@ def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
         if find_sccs(offsets, targets, early, np.arange(_CYCLE_PROBE_STATES)).bounds.size <= _CYCLE_PROBE_STATES:
             return False
     return not has_cycle(offsets, targets, region)
+
+
+def _ticks_in_each_cycle(graph: StateGraph, system: TransitionSystem) -> bool:
+    is_instant = np.array([not (is_tick(rule) or rule in HORIZONS) for rule in system.rules])
+    whole = Graph.from_arrays(graph.offsets, graph.targets, graph.labels, graph.initial)
+    instant = whole.restricted(whole.labeled(np.repeat(is_instant, np.diff(system.rule_start))))
+    return not has_cycle(instant.offsets, instant.targets, np.zeros(whole.states, np.int32))
 
 
 def memory_after_graph(states: int, transitions: int, used: int, memory: int) -> int:

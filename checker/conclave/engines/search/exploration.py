@@ -49,7 +49,6 @@ if TYPE_CHECKING:
     from conclave.engines.search.memory.memory_search import MemorySearch
     from conclave.engines.search.memory.search_problem import SearchProblem
     from conclave.engines.search.memory.state_graph import StateGraph
-    from conclave.engines.search.obsolete_runs import RestoredRun
     from conclave.engines.search.persistence import OnCluster, Persistence
     from conclave.semantics.native.compiled import NativeSystem
 
@@ -152,8 +151,8 @@ class Exploration:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
         cells = [self.native.layout.unpack(row) for row in states]
         initial = self.system.decode(cells[0])
-        if self.system.obsolete:
-            return initial, self._restored(initial, labels).steps
+        if self.system.ignored:
+            return self.decode_lasso(states, labels, len(labels))[:2]
         if self.system.reduction:
             cells, labels = with_eager_steps(self.native, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
@@ -163,19 +162,16 @@ class Exploration:
         self, states: NDArray[np.uint64], labels: NDArray[np.uint32], prefix_length: int
     ) -> tuple[State, list[Step], int]:
         """Like ``decode_path``, and return the number of steps before the loop, too."""
-        if not self.system.obsolete:
+        if not self.system.ignored:
             return *self.decode_path(states, labels), prefix_length
-        initial = self.system.decode(self.native.layout.unpack(states[0]))
-        run = self._restored(initial, labels[:prefix_length])
-        loop_start = run.repeat(labels[prefix_length:].tolist())
-        return initial, run.steps, loop_start
+        from conclave.engines.search.restored_runs import RestoredRun
 
-    def _restored(self, initial: State, labels: NDArray[np.uint32]) -> RestoredRun:
-        from conclave.engines.search.obsolete_runs import RestoredRun
-
+        initial, *targets = map(self.native.layout.unpack, states)
+        path = list(zip(labels.tolist(), targets, strict=True))
         run = RestoredRun(self.system, initial)
-        run.follow(labels.tolist())
-        return run
+        run.follow(path[:prefix_length])
+        loop_start = run.repeat(path[prefix_length:])
+        return run.initial, run.steps, loop_start
 
 
 def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:

@@ -82,7 +82,7 @@ class NativeSystem:
         self.system = system
         self.layout = StateLayout(system)
         self.words = self.layout.words
-        self.fanout = max(1, len(system.instances))
+        self.fanout = system.fanout
 
         module = ModuleBuilder()
         self._branches = BranchFinder()
@@ -119,7 +119,7 @@ class NativeSystem:
     @property
     def advances(self) -> int:
         """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
-        return self.address("reduced_advances" if self.system.obsolete else "advances")
+        return self.address("advances")
 
     @property
     def is_being_compiled(self) -> bool:
@@ -263,7 +263,7 @@ class NativeWeights:
         reduction = None
         if system.reduction:
             reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
-        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction, obsolete=())
+        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction, ignored=())
 
         module = ModuleBuilder()
         add_step(module, weighing, native.layout)

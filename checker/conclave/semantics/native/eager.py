@@ -96,7 +96,7 @@ end:
 }}
 """
 
-_SETTLED_STEP = """
+SETTLED_STEP = """
 define i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
 entry:
   %taken = alloca [{run} x i32]
@@ -167,7 +167,7 @@ def add_reduced_step(
     _add_stubborn_process(module, system, layout)
     _add_stubborn_step(module, system)
     for name, step in (("settled_step", "step"), ("reduced_step", "stubborn_step")):
-        module.define(_SETTLED_STEP.format(name=name, step=step, run=MAX_EAGER_RUN, words=layout.words))
+        module.define(SETTLED_STEP.format(name=name, step=step, run=MAX_EAGER_RUN, words=layout.words))
 
 
 def _add_stubborn_process(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:

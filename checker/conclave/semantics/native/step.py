@@ -61,7 +61,7 @@ def add_step(
     """
     if probes is not None:
         probes.add_observer(system)
-    needs_normalize = system.obsolete or any(is_normalized_separately(step, layout) for step in system.instances)
+    needs_normalize = system.ignored or any(is_normalized_separately(step, layout) for step in system.instances)
     if system.normalizer is not None and needs_normalize:
         add_normalize(module, system.normalizer(), layout)
 
@@ -88,10 +88,10 @@ def add_step(
 
     if system.normalizer is not None:
         _add_advances(module, "stubborn_step" if stubborn else "step")
-    if system.obsolete:
+    if system.ignored:
         from conclave.semantics.native.obsolete import add_dropping_step
 
-        add_dropping_step(module, system.obsolete, layout)
+        add_dropping_step(module, layout)
 
 
 def _add_advances(module: ModuleBuilder, step: str) -> None:

@@ -28,6 +28,9 @@ SHARED = -1
 HAS_HEAD = -1
 """As the bit of a ``Decision``: whether the queue holds an element."""
 
+_VARIANTS = 4
+"""Room for the transitions of a step, on average. A state that needs more is not reduced."""
+
 CellState = tuple[Any, ...]
 """A value for every cell: an int, or for a queue a tuple of packed elements, the head first."""
 
@@ -234,16 +237,17 @@ class Reduction(NamedTuple):
     stubborn: Mapping[int, Condition]
 
 
-class ObsoleteMessages(NamedTuple):
-    """Which messages a search drops from the link ``cell``; see ``engines/confluence/obsolete_messages.py``.
+class IgnoredMessages(NamedTuple):
+    """Which messages of the link ``cell`` get no steps of their own; see ``engines/confluence/ignored_messages.py``.
 
-    condition: it reads a message as if that were the head.
-    stall, ages: the link's cells among the variables of ``TimedLinks``. The former is None if it never stalls.
+    obsolete, idle: each reads a message as if that were the head. None is false.
+    stall, ages: the link's cells among the variables of ``TimedLinks``.
     """
 
     cell: int
-    condition: Condition
-    stall: int | None
+    obsolete: Condition | None
+    idle: Condition | None
+    stall: int
     ages: tuple[int, ...]
 
 
@@ -281,7 +285,7 @@ class TransitionSystem:
     inspected_networks: set[str] = field(default_factory=set)
     """Those whose messages a step or any predicate so far counts or looks at."""
     reduction: Reduction | None = None
-    obsolete: tuple[ObsoleteMessages, ...] = ()
+    ignored: tuple[IgnoredMessages, ...] = ()
     _variable_cells: tuple[int, ...] = field(default=())
 
     def __post_init__(self) -> None:
@@ -295,13 +299,23 @@ class TransitionSystem:
     @property
     def skips_states(self) -> bool:
         """Whether a transition of a search may stand for several steps."""
-        return bool(self.reduction or self.obsolete)
+        return bool(self.reduction or self.ignored)
 
     @property
     def may_miss_horizon(self) -> bool:
         """Whether a dropped message might have held back the lowest counter until a step exceeds the spread."""
         counting = {variable.name for variable in self.model.counting}
-        return bool(self.horizon) and any(self.cells[link.cell].variable in counting for link in self.obsolete)
+        dropping = {self.cells[link.cell].variable for link in self.ignored if link.obsolete is not None}
+        return bool(self.horizon and counting & dropping)
+
+    @property
+    def puts_off_messages(self) -> bool:
+        return any(link.idle is not None for link in self.ignored)
+
+    @property
+    def fanout(self) -> int:
+        """The most transitions from one state, and at least 1. With idle messages, a step may have several."""
+        return max(1, len(self.instances)) * (_VARIANTS if self.puts_off_messages else 1)
 
     def encode(self, state: State) -> CellState:
         """Return the cell values of a model state, including constants."""

@@ -112,7 +112,7 @@ class ExplorerEngine(Engine):
     def check_compiled(self, request: Request, system: TransitionSystem | None) -> Run:
         """Like ``check``, with the result of ``compile_for_search`` for the request's state properties, if known."""
         if _may_drop_messages(request):
-            from conclave.checking.adapters.explorer.obsolete import DroppingCheck
+            from conclave.checking.adapters.explorer.dropping import DroppingCheck
 
             return DroppingCheck(request, partial(self._check, meter=None, tabled=None)).run(system)
         return self.check(request) if system is None else self._check(request, None, None, system)

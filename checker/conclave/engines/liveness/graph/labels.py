@@ -26,7 +26,7 @@ from conclave.language.data.types import CounterType, Plain
 from conclave.language.model import RuleAction
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
-from conclave.language.rules import Fairness, RuleKind
+from conclave.language.rules import Fairness, RuleKind, Timing
 from conclave.language.steps import Argument
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
@@ -116,7 +116,9 @@ class Labels:
             key = self._choice_key(block, label, message)
 
             group = rule.fairness_group(block.arguments)
-            if group is not None:
+            if self.system.ignored and (is_tick(rule) or block.queue is not None):
+                key = ()  # see ``engines/confluence/ignored_messages.py``
+            elif group is not None:
                 key = (group,)
             elif (
                 growing and self._tells_message(block) and (erased := _without_counters(growing, block, label, message))
@@ -253,6 +255,10 @@ def _occurring(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
     seen = np.zeros(labels, np.bool_)
     seen[used] = True
     return np.flatnonzero(seen)
+
+
+def is_tick(rule: Rule) -> bool:
+    return rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT
 
 
 def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:

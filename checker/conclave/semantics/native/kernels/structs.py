@@ -265,3 +265,42 @@ class Graph(Struct):
     targets: Halves
     labels: Halves
     capacity: int  # transitions that still fit
+
+
+# The role of a step beside idle messages. That of a step that receives is the index of its link.
+INDEPENDENT = -1
+BY_CHANCE = -2
+WAITS_FOR_LINKS = -3
+AT_HORIZON = -4
+
+LENGTH_SHIFT = 56
+"""The survey of a link has its length from this bit on, and below it a bit for each message that is not idle."""
+
+
+class Expansion(Struct):
+    """The work on the successors of one state in ``kernels_idle.py``. It lies on the stack of a step function."""
+
+    # The arguments of that function.
+    state: int
+    out: int
+    labels: Halves
+    kinds: int
+
+    step: int  # address of the model's step function
+    words: int  # words per state
+    fanout: int  # room for successors
+    links: int
+    surveys: Longs  # by link: address of the function that returns its survey, or 0 while it stalls
+    pops: Longs  # by link: address of the function that removes its head
+    roles: Longs  # by label
+    is_driving: Longs  # by label: 1 if no run ends where the step is enabled
+    may_stall: int
+
+    start: int  # the state, less some idle messages
+    steps: int  # the successors of ``start``
+    step_labels: Halves
+    lengths: Longs  # by link, from its survey
+    idle: Longs  # by link: the number of idle messages at its head
+    count: int  # successors so far
+    goes_on: int  # whether one of their steps is driving
+    awaited: int  # the link whose other messages keep time from passing

@@ -1,4 +1,4 @@
-"""Starts a long search again without obsolete messages (``engines/confluence/obsolete_messages.py``)."""
+"""Starts a long search again without obsolete messages (``engines/confluence/ignored_messages.py``)."""
 
 from collections.abc import Callable
 from contextlib import suppress
@@ -14,7 +14,7 @@ from conclave.checking.verdicts.unknown import all_unknown
 from conclave.engines.bdd.forking import iterate_apart
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration
-from conclave.engines.search.obsolete_runs import FullLink, is_obsolete
+from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import NO_MODEL_ERROR, TemporalProperty
@@ -36,9 +36,12 @@ _LONG_SEARCH = 2_000_000
 """Transitions between stored states. If it is lower, small checks pay for the proof and for new machine code, and name
 a horizon that they may not reach. If it is higher, the rows with five nodes of ``benchmarks.timed`` start late."""
 
+_MANY_LINKS = 7
+"""With three nodes, too few idle messages wait at once: the slower steps cost more than the saved states."""
+
 _SAMPLE = 50
 _MIN_SHARE = 0.2
-"""If fewer of the sampled states hold an obsolete message, a new search would cost more than it saves."""
+"""If fewer of the sampled states hold such a message, a new search would cost more than it saves."""
 
 
 class _Restart(BaseException):
@@ -71,7 +74,7 @@ class DroppingCheck:
             return
 
         self._has_tried = True
-        self._reduced = without_obsolete_messages(exploration)
+        self._reduced = reduced_system(exploration)
         if self._reduced is None:
             return
         budget.drops_messages = True
@@ -92,12 +95,12 @@ class DroppingCheck:
             )
             unknown = all_unknown(request, EXPLORER, STOPPED_AT_ERROR)
             return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
-        except NoConcreteRun:  # the run lies beyond the horizon
+        except NoConcreteRun:  # a run lies beyond the horizon, or a cycle has no tick
             pass
-        return self._check(request, system=replace(self._reduced, obsolete=()))
+        return self._check(request, system=replace(self._reduced, ignored=()))
 
 
-def without_obsolete_messages(exploration: Exploration) -> TransitionSystem | None:
+def reduced_system(exploration: Exploration) -> TransitionSystem | None:
     """Return a system that drops them, if it answers the same request with fewer states."""
     request = exploration.request
     system = exploration.system
@@ -105,23 +108,25 @@ def without_obsolete_messages(exploration: Exploration) -> TransitionSystem | No
     if clock is None or not has_bdd_library() or not _preserves_all(request, system):
         return None
 
+    from conclave.engines.bdd.encoding import links_of
     from conclave.engines.bdd.variables import Unsupported
-    from conclave.engines.confluence.obsolete_messages import droppable_links, find_obsolete
+    from conclave.engines.confluence.ignored_messages import find_ignored, only_handlers_see_messages
 
-    if not droppable_links(system, clock):
+    if not only_handlers_see_messages(system, clock):
         return None
-    proof = find_obsolete(system, clock, request.memory)
+    wants_idle = len(links_of(system)) >= threshold(_MANY_LINKS, low=0)
+    proof = find_ignored(system, clock, request.memory, wants_idle)
     try:
         with interruptible(request.deadline):
             links = tuple(iterate_apart("the proof of obsolete messages", proof, Unsupported, MemoryError))
     except (Unsupported, MemoryError):
         return None
 
-    reduced = replace(system, obsolete=links)
-    pays_off = request.budget.drops_messages or _share_with_obsolete(exploration, reduced) >= threshold(
+    reduced = replace(system, ignored=links)
+    pays_off = request.budget.drops_messages or _share_with_ignored(exploration, reduced) >= threshold(
         _MIN_SHARE, low=0
     )
-    return reduced if links and pays_off else None
+    return reduced if pays_off else None
 
 
 def _preserves_all(request: Request, system: TransitionSystem) -> bool:
@@ -153,11 +158,11 @@ def _only_environment_prevents_elections(system: TransitionSystem) -> bool:
     return all(map(belongs_to_environment, writers))
 
 
-def _share_with_obsolete(exploration: Exploration, system: TransitionSystem) -> float:
+def _share_with_ignored(exploration: Exploration, system: TransitionSystem) -> float:
     search = exploration.search.all_in_memory
     found = 0
     for k in range(_SAMPLE):
         cells = exploration.native.layout.unpack(search.state(k * search.states // _SAMPLE))
-        messages = ((link, message) for link in system.obsolete for message in cells[link.cell])
-        found += any(is_obsolete(system, link, cells, message) for link, message in messages)
+        messages = ((link, message) for link in system.ignored for message in cells[link.cell])
+        found += any(satisfies(system, link.idle or link.obsolete, cells, message) for link, message in messages)
     return found / _SAMPLE

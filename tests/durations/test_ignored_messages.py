@@ -1,4 +1,4 @@
-"""A search that drops obsolete messages reaches what the plain one does, and gives the same verdicts and failovers."""
+"""A search without obsolete and idle messages reaches what the plain one does, with the same verdicts and failovers."""
 
 from __future__ import annotations
 
@@ -11,10 +11,11 @@ import pytest
 
 from conclave import check
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd.forking import iterate_apart
-from conclave.engines.confluence.obsolete_messages import find_obsolete
-from conclave.engines.search.exploration import Exploration, explore
+from conclave.engines.confluence.ignored_messages import find_ignored
+from conclave.engines.search.exploration import Exploration, compile_for_search, explore
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
@@ -33,14 +34,14 @@ from conclave import *
 
 
 class M(Election):
-    n = Param(2)
+    n = Param({n})
     crashes = Param({crashes})
     restarts = Param({restarts})
     latency = Param({latency})
     slow_links = Param({slow_links})
     longest_stall = Param({stall})
     Term = {term}
-    Message = Record(kind=Range(3), term=Term)
+    Message = Record(kind=Range(4), term=Term)
     term = Map(Election.Node, Term)
     phase = Map(Election.Node, Range(3))
     net = Network(Election.Node, carries=Message)
@@ -63,11 +64,13 @@ class M(Election):
             self.term[i] = message.term
             self.phase[i] = 0
         if message.term < self.term[i]:
-            if message.kind == {old_kind} and self.phase[i] == {old_phase}:
+            if message.kind == {old_kind} and self.phase[i] {old_phase}:
                 {on_old}
         elif message.kind == 0 and {grants}:
             restart_timer(self.stand, i)
             self.tell(i, sender, 1)
+        elif message.kind == 0:
+            {refusal}
         elif message.kind == 1 and self.phase[i] == 1:
             self.phase[i] = 2
         elif message.kind == 2:
@@ -113,6 +116,8 @@ def election(rng: Random) -> RandomModel:
     source = SOURCE.format(
         crashes=(crashes := rng.randrange(2)),
         restarts=crashes * rng.randrange(2),
+        n=2 if latency else rng.choice([2, 3]),
+        refusal=rng.choice(["pass", "self.tell(i, sender, 3)"]),
         latency=latency,
         slow_links=rng.choice([0, 1, 1, 2] if latency < 2 else [0, 1]),
         stall=rng.randint(2, 5),
@@ -123,8 +128,10 @@ def election(rng: Random) -> RandomModel:
         standing=rng.choice([1, 1, "self.phase[i] + 1"]),
         period=latency + 1,
         old_kind=rng.randrange(3),
-        old_phase=rng.randrange(3),
-        on_old=rng.choice(["pass", "self.phase[i] = 2", "self.tell_all(i, 1)", "restart_timer(self.stand, i)"]),
+        old_phase=rng.choice(["== 0", "== 1", "!= 2", ">= 0"]),
+        on_old=rng.choice(
+            ["pass", "self.phase[i] = 2", "self.tell_all(i, 1)", "self.tell_all(i, 3)", "restart_timer(self.stand, i)"]
+        ),
         grants=rng.choice(["self.phase[i] == 0", "self.phase[i] == 0", "self.phase[i] != 2"]),
         on_beat=rng.choice(["restart_timer(self.stand, i)"] * 4 + ["pass"]),
         answer=rng.choice(["pass", "self.tell(i, sender, 1)"]),
@@ -141,6 +148,11 @@ def drops_messages(run: Run) -> bool:
     return any("without obsolete messages" in verdict.scope for verdict in run.verdicts)
 
 
+def reduced_system(system: Any) -> Any:
+    proof = find_ignored(system, clock_of(system.model), MEMORY, wants_idle=True)
+    return replace(system, ignored=tuple(iterate_apart("proof", proof)))
+
+
 @cache
 def case_of(seed: int) -> tuple[Run, Exploration, Exploration]:
     """Return the plain result and both searches of the first election that is small, and has fewer states reduced."""
@@ -150,8 +162,7 @@ def case_of(seed: int) -> tuple[Run, Exploration, Exploration]:
         if not run.figures.complete or run.figures.states > MOST_STATES:
             continue
         plain = explore(request_for(run.model))
-        links = tuple(iterate_apart("proof", find_obsolete(plain.system, clock_of(run.model), MEMORY)))
-        reduced = explore(plain.request, system=replace(plain.system, obsolete=links))
+        reduced = explore(plain.request, system=reduced_system(plain.system))
         if reduced.search.states != plain.search.states:
             return run, plain, reduced
 
@@ -163,7 +174,7 @@ def local_states(exploration: Exploration) -> set[tuple[Any, ...]]:
         values = dict(zip(exploration.model.variables, exploration.state(number), strict=True))
         terms = values["term"]
         if exploration.model.counting:
-            terms = all(values["alive"]) and terms[0] - terms[1]
+            terms = all(values["alive"]) and tuple(term - terms[0] for term in terms)
         found.add((terms, *(values[name] for name in ("alive", "phase", "_stand_waited", "_beat_waited"))))
     return found
 
@@ -193,8 +204,10 @@ def test_the_nodes_reach_the_same_states(seed: int) -> None:
 @pytest.mark.parametrize("seed", SEEDS)
 def test_verdicts_and_failovers_are_the_same(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     plain, _, _ = case_of(seed)
-    monkeypatch.setenv(LOW_THRESHOLDS, "1")
-    reduced = run_engine(request_for(plain.model, may_drop_messages=True))
+    monkeypatch.setenv(LOW_THRESHOLDS, str(seed % 2))  # with symmetry, and without
+    request = request_for(plain.model)
+    system = reduced_system(compile_for_search(request, request.selection.states))
+    reduced = ExplorerEngine().check_compiled(request, system)
     assert drops_messages(reduced)
     assert_same_answers(plain, reduced)
 
@@ -240,3 +253,40 @@ def test_messages_stay_if_they_can_be_noticed(observer: str, monkeypatch: pytest
     for addition in ("", observer):
         model = RandomModel(f"{source}    {addition}\n", ()).model()
         assert drops_messages(run_engine(request_for(model, may_drop_messages=True))) == (not addition)
+
+
+OVERTAKEN = """
+from conclave import *
+
+
+class M(Election):
+    n = Param(2)
+    latency = Param(2)
+    slow_links = Param(0)
+    Round = Counter(spread=4)
+    round = Var(Round)
+    has_heard = Var(bool)
+    net = Network(Election.Node, carries=Round)
+
+    @timeout(after=1)
+    def begin_round(self):
+        self.round += 1
+        self.net.send(0, 1, self.round)
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if message == self.round:
+            self.has_heard = True
+
+    def is_leader(self, i):
+        return i == 1 and self.has_heard
+"""
+
+
+def test_a_loop_is_fair_if_each_message_is_dropped_before_it_is_due() -> None:
+    """The link is never empty, and the reduced loop never receives from it."""
+    plain = run_engine(request_for(RandomModel(OVERTAKEN, ()).model(), properties=["termination"]))
+    request = request_for(plain.model, properties=["termination"])
+    reduced = ExplorerEngine().check_compiled(request, reduced_system(explore(request).system))
+    assert drops_messages(reduced)
+    assert reduced.verdict("termination").outcome is plain.verdict("termination").outcome is Outcome.VIOLATED

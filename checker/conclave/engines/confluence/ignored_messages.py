@@ -11,15 +11,19 @@ This is for FIFO links in a model with durations that never inspects them. Only 
   message, the reduced run stalls when the next one is due, if ever, and may end that stall whenever the model's run
   receives. The head of a stalled link is kept, since the stall would end with it.
 * *Each reduced run is a run of the model* in which every obsolete message is received as soon as it is at the head.
-  ``engines/search/obsolete_runs.py`` puts these steps back.
-* *Fairness.* A run in which time goes on is fair to all messages. Other steps are enabled alike in both runs.
+  ``engines/search/restored_runs.py`` puts these steps back.
+* *Fairness.* A link may never be empty, although all its messages are dropped. So messages share the fairness of the
+  tick, and a graph is used only if each of its cycles has one. Such a cycle is fair to all messages. Other steps are
+  enabled alike in both runs.
 * *The time without a leader* does not count during a stall. That of the reduced run lies within that of the model's
   run, provided that the receiver refuses no message. A condition therefore demands that, too.
 * *The horizon.* A dropped message does not hold back the lowest counter, so the search covers all runs within the
   spread, but may miss that one reaches it.
+
+The same diagrams tell which messages are *idle*; ``engines/search/memory/kernels_idle.py`` has their argument.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial, reduce
 from operator import or_, xor
@@ -30,11 +34,14 @@ from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.engines.confluence.variables import SECOND, Preimage, Variables, written_cells
 from conclave.language.data.types import Type
-from conclave.language.rules import Timing
+from conclave.language.network import FIFO
+from conclave.language.rules import FairnessGroup, Timing
 from conclave.language.timeouts.clock import LEADERLESS_TICKS, Clock
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.clocked_steps import must_be_received
 from conclave.semantics.interpreter.horizon import HORIZONS
-from conclave.semantics.transitions.system import Instance, ObsoleteMessages, TransitionSystem
+from conclave.semantics.native.kernels.structs import LENGTH_SHIFT
+from conclave.semantics.transitions.system import Condition, IgnoredMessages, Instance, TransitionSystem
 
 _MAX_LISTED_MESSAGES = 1024
 """Of a larger type, every code counts as a message. That can cost a reduction, and listing it would cost time."""
@@ -42,36 +49,40 @@ _MAX_LISTED_MESSAGES = 1024
 _Move = tuple[Bdd, Preimage]
 
 
-def droppable_links(system: TransitionSystem, clock: Clock) -> list[int]:
-    """Return the links whose messages are seen by their handlers alone, and must arrive in time."""
-
-    def is_droppable(network: str) -> bool:
-        links = system.model.networks[network]
-        if not links.is_open or links.last_sent or network in system.inspected_networks:
-            return False
-        # This rules out losses and duplicates, too.
-        rules = {system.rules[instance.rule].name: system.rules[instance.rule] for instance in system.instances}
-        return all(must_be_received(clock, rule) for rule in rules.values() if rule.network == network)
-
-    networks = set(filter(is_droppable, clock.links))
-    return [link for link in links_of(system) if system.cells[link].variable in networks]
+def only_handlers_see_messages(system: TransitionSystem, clock: Clock) -> bool:
+    """Return whether all links are FIFO, without a capacity or faults of single messages, and deliver in time."""
+    networks = system.model.networks.values()
+    if system.inspected_networks or not all(links.is_open and links.order is FIFO for links in networks):
+        return False
+    rules = (system.rules[instance.rule] for instance in system.instances)
+    handlers = (rule for rule in rules if rule.network is not None)
+    # With fairness for each node, an ignored message would excuse the node from its other steps.
+    is_timely = all(must_be_received(clock, rule) and rule.per is not FairnessGroup.NODE for rule in handlers)
+    return is_timely and bool(links_of(system)) and not any(links.last_sent for links in networks)
 
 
-def find_obsolete(system: TransitionSystem, clock: Clock, memory: int) -> Iterator[ObsoleteMessages]:
-    """Yield a condition for each link that has one. Raises ``Unsupported``, and ``MemoryError`` for too large BDDs."""
+def find_ignored(system: TransitionSystem, clock: Clock, memory: int, wants_idle: bool) -> Iterator[IgnoredMessages]:
+    """Yield the conditions of each link. Raises ``Unsupported``, and ``MemoryError`` for too large BDDs."""
     proof = _Proof(system, clock, memory)
-    for link in droppable_links(system, clock):
-        condition = proof.condition(link)
-        if not condition.satisfiable():
-            continue
+    obsolete = {link: proof.obsolete(link) for link in links_of(system)}
+    has_idle = wants_idle and _can_put_off(system, clock)
 
+    def as_data(condition: Bdd) -> Condition | None:
+        return proof.variables.decisions(condition) if condition.satisfiable() else None
+
+    for link in obsolete:
         network = system.cells[link].variable
         timed = clock.links[network]
         place = system.places[network][1].index(link)
-        stall = system.places[timed.stall][1][place]
-        ages = tuple(system.places[name][1][place] for name in timed.older)
-        decisions = proof.variables.decisions(condition)
-        yield ObsoleteMessages(link, decisions, None if stall in system.constants else stall, ages)
+        stall, *ages = (system.places[name][1][place] for name in (timed.stall, *timed.older))
+        idle = as_data(proof.idle(link, obsolete)) if has_idle else None
+        yield IgnoredMessages(link, as_data(obsolete[link]), idle, stall, tuple(ages))
+
+
+def _can_put_off(system: TransitionSystem, clock: Clock) -> bool:
+    model = system.model
+    is_short = all(links.capacity < LENGTH_SHIFT for links in model.networks.values())
+    return is_short and clock.latency == 0 and model.parameters[SLOW_LINKS] in (0, 1)
 
 
 class _Proof:
@@ -87,17 +98,11 @@ class _Proof:
         self._shifts = [] if system.normalizer is None else list(self._abstraction.shifts(system.normalizer()))
         self._is_message = {link: self._valid_codes(link) for link in self.variables.links}
 
-    def condition(self, link: int) -> Bdd:
+    def obsolete(self, link: int) -> Bdd:
         variables = self.variables
         variables.begin_task()
-        handlers = [step for source, step in self._steps if source == link]
-        if not handlers or any(step.frozen for step in handlers):
-            return variables.false
-
-        cut_off = (self._abstraction.truth(step.condition) for step in self._system.cut_off if step.block.queue == link)
-        is_cut_off = reduce(or_, cut_off, variables.false)
-        is_accepted = reduce(or_, (step.succeeds | step.fails for step in handlers), is_cut_off)
-        has_effect = reduce(or_, (self._has_effect(step, link) for step in handlers), is_cut_off)
+        handlers = self._handlers(link)
+        is_accepted = reduce(or_, (step.succeeds | step.fails for step in handlers), self._is_cut_off(link))
 
         touched = {cell for step in handlers for cell in step.reads | step.writes}
         local = touched & variables.bits.keys() - variables.links.keys()
@@ -112,9 +117,23 @@ class _Proof:
         accepts_all = variables.greatest_stable(in_range & ~refuses, [*steps, *shifts], hidden)
 
         hidden = variables.all_but([*local_bits, *variables.of(link)])
-        is_ignored = accepts_all & self._is_message[link] & ~(is_possible & has_effect).exists(hidden)
+        is_ignored = accepts_all & self._changes_nothing(link, {}, hidden)
         shifts = [self._shift_with_message(shift, link) for shift in self._shifts]
         return variables.greatest_stable(is_ignored, [*steps, *shifts], hidden)
+
+    def idle(self, link: int, obsolete: Mapping[int, Bdd]) -> Bdd:
+        variables = self.variables
+        variables.begin_task()
+        if any(self._replaces_messages(link, source, step) for source, step in self._steps):
+            return variables.false
+        scalars = variables.bits.keys() - variables.links.keys()
+        hidden = variables.all_but(bit for cell in (*scalars, link) for bit in variables.of(cell))
+        return self._changes_nothing(link, obsolete, hidden)
+
+    def _replaces_messages(self, link: int, source: int | None, step: AbstractStep) -> bool:
+        """The length of a link has to show which of its idle messages are left after a step."""
+        effect = step.links.get(link)
+        return effect is not None and bool(effect.appends) and (source == link or effect.clears.satisfiable())
 
     def _valid_codes(self, link: int) -> Bdd:
         variables = self.variables
@@ -127,14 +146,31 @@ class _Proof:
         cubes = ((bit if code >> k & 1 else ~bit for k, bit in enumerate(bits)) for code in codes)
         return reduce(or_, map(variables.conjunction, cubes))
 
-    def _has_effect(self, step: AbstractStep, link: int) -> Bdd:
-        """Return where a handler does more than to take the message."""
-        changes = list[Bdd]()
-        for cell, bits in step.scalars.items():
-            changes += map(xor, bits, self.variables.of(cell))
-        for effect in step.links.values():
-            changes += [effect.clears, *(slot.is_used for slot in effect.appends)]
-        return step.fails | step.succeeds & reduce(or_, changes, ~step.links[link].pops)
+    def _handlers(self, link: int) -> list[AbstractStep]:
+        return [step for source, step in self._steps if source == link]
+
+    def _is_cut_off(self, link: int) -> Bdd:
+        conditions = (step.condition for step in self._system.cut_off if step.block.queue == link)
+        return reduce(or_, map(self._abstraction.truth, conditions), self.variables.false)
+
+    def _changes_nothing(self, link: int, harmless: Mapping[int, Bdd], hidden: Bdd) -> Bdd:
+        """Return where some handler takes the message, and none does more than to send ``harmless`` ones."""
+        variables = self.variables
+        is_taken = variables.false
+        has_effect = self._is_cut_off(link)
+        for step in self._handlers(link):
+            changes = [variables.true if step.frozen else variables.false]
+            for cell, bits in step.scalars.items():
+                changes += map(xor, bits, variables.of(cell))
+            for cell, effect in step.links.items():
+                changes.append(effect.clears)
+                for is_sent, bits in effect.appends:
+                    changes.append(is_sent & ~variables.assignment({cell: bits})(harmless.get(cell, variables.false)))
+            is_taken |= step.succeeds
+            has_effect |= step.fails | step.succeeds & reduce(or_, changes)
+
+        matters = variables.links[link].has_head & (has_effect | ~is_taken)
+        return self._is_message[link] & ~matters.exists(hidden)
 
     def _moves(self, link: int, local: set[int], in_range: Bdd) -> Iterator[_Move]:
         """Yield what the steps that leave the message in transit do to the ``local`` cells."""
