@@ -9,7 +9,7 @@ from __future__ import annotations
 import argparse
 import sys
 
-from benchmarks import brief, page
+from benchmarks import brief, page, records
 from benchmarks.cases import BENCHMARKS, RECORDED_LEADS
 from benchmarks.peers import PEERS, Checker, Conclave
 from benchmarks.rounds import TIME_BUDGET_SECONDS, Results, measure
@@ -20,8 +20,13 @@ def main() -> int:
     args = _parse_arguments()
     cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_LEADS)]
     if args.brief or args.guard:
-        table = brief.compare(cases, args.repeat, args.threads, args.beside)
-        return brief.guard(cases, table) if args.guard else 0
+        table = brief.compare(cases, args.repeat, args.threads, args.beside, args.best)
+        if args.guard:
+            return brief.guard(cases, table)
+        if not args.only:
+            print()
+            records.compare(args.threads)
+        return 0
 
     conclaves = [Conclave(threads=args.threads)]
     conclaves += [Conclave(f"Conclave {mode}", threads=args.threads, mode=mode) for mode in ("reduced", "default")]
@@ -65,7 +70,8 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument(
         "--guard", action="store_true", help="--brief on four models; fail if a third of a recorded lead is lost"
     )
-    parser.add_argument("--brief", action="store_true", help="only the default, its best engine, and SPIN reduced")
+    parser.add_argument("--brief", action="store_true", help="only the default engine and SPIN reduced")
+    parser.add_argument("--best", action="store_true", help="with --brief: also the best single engine")
     args = parser.parse_args()
     if args.repeat < 1:
         parser.error("--repeat must be at least 1")

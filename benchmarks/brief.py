@@ -20,7 +20,9 @@ TOLERATED_SHARE = 2 / 3
 """The guard fails if less than this is left of a recorded lead."""
 
 
-def compare(cases: Sequence[Benchmark], rounds: int, threads: int | None, beside: str | None) -> list[Results]:
+def compare(
+    cases: Sequence[Benchmark], rounds: int, threads: int | None, beside: str | None, with_best: bool
+) -> list[Results]:
     """Print a row for each benchmark as soon as it is measured. ``beside``: the interpreter of another Conclave."""
     conclaves = [Conclave(DEFAULT, threads=threads, mode="default")]
     if beside:
@@ -35,12 +37,16 @@ def compare(cases: Sequence[Benchmark], rounds: int, threads: int | None, beside
         checkers.append(SPIN)
 
     print(f"{page.machine()}. {'; '.join(checker.version() for checker in checkers)}.\n")
-    print(page.head("model", "states", *(conclave.name for conclave in conclaves), BEST, "SPIN", "lead"), flush=True)
+    columns = [conclave.name for conclave in conclaves]
+    if with_best:
+        columns.append(BEST)
+    print(page.head("model", "states", *columns, "SPIN", "lead"), flush=True)
     table = []
     for case in cases:
         best = Conclave(BEST, threads=threads, mode="plain" if _best_engine(case) == "explorer" else "reduced")
-        table.append(measure(case, [best, *checkers], rounds))
-        print(_row(case, table[-1]), flush=True)
+        able = [checker for checker in checkers if checker.name != OTHER or conclaves[-1].can_load(case)]
+        table.append(measure(case, [best, *able] if with_best else able, rounds))
+        print(_row(case, table[-1], conclaves), flush=True)
     return table
 
 
@@ -50,10 +56,11 @@ def _best_engine(case: Benchmark) -> str:
     return "por" if is_reduced else "explorer"
 
 
-def _row(case: Benchmark, results: Results) -> str:
+def _row(case: Benchmark, results: Results, conclaves: Sequence[Conclave]) -> str:
     cells = ["–" if case.needs_reduction else page.count(case.states)]
-    cells += [page.seconds(results[name].seconds) for name in (DEFAULT, OTHER) if name in results]
-    cells.append(f"`{_best_engine(case)}`, {page.seconds(results[BEST].seconds)}")
+    cells += [page.seconds(results[one.name].seconds) if one.name in results else "–" for one in conclaves]
+    if BEST in results:
+        cells.append(f"`{_best_engine(case)}`, {page.seconds(results[BEST].seconds)}")
     if SPIN.name not in results:
         return page.row(case.name, *cells, "–", "–")
     return page.row(case.name, *cells, page.seconds(results[SPIN.name].seconds), f"{page.rounded(_lead(results))}x")

@@ -11,6 +11,7 @@ from benchmarks.bully import Bully
 from benchmarks.kraft import KRaft
 from benchmarks.paxos import Paxos
 from benchmarks.ring import Ring
+from benchmarks.timed_raft import TimedRaft
 from benchmarks.viewstamped import Viewstamped
 
 
@@ -58,7 +59,7 @@ def termination(name: str, orders: cr.Orders, states: int, transitions: int, red
 
 
 def benchmark_of(
-    name: str, model: Bully | Ring | Paxos | KRaft | Viewstamped, states: int, transitions: int
+    name: str, model: Bully | Ring | Paxos | KRaft | Viewstamped | TimedRaft, states: int, transitions: int
 ) -> Benchmark:
     generators = (model.murphi, model.tla) if isinstance(model, Bully | Ring) else ()
     benchmark = Benchmark(name, states, transitions, model.conclave(), model.promela, *generators)
@@ -86,4 +87,6 @@ BENCHMARKS = [
     benchmark_of("Paxos n=3, three proposers", Paxos(3, 3), 688_883, 2_326_331),
     benchmark_of("KRaft draft n=3, one crash", KRaft(3, 1), 369_668, 2_106_819),
     benchmark_of("VR draft n=4, one crash, one wrong suspicion", Viewstamped(4, 1, 1), 939_018, 6_053_800),
+    benchmark_of("Timed Raft n=4, one crash, three terms", TimedRaft(4, 1, 3), 175_739, 1_089_382),
+    benchmark_of("Timed Raft n=5, one crash, one term", TimedRaft(5, 1, 1), 5_345_868, 56_622_051),
 ]

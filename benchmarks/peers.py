@@ -219,6 +219,11 @@ class Conclave:
     def warm_up(self) -> None:
         self.invoke(_WARM_UP)
 
+    def can_load(self, benchmark: Benchmark) -> bool:
+        """An older version may lack a name that a draft imports."""
+        model = benchmark.conclave[0]
+        return not model.endswith(".py") or not run([self._python, model], ROOT, allowed=(0, 1)).text
+
     def invoke(self, arguments: Sequence[str], directory: Path = ROOT) -> tuple[dict[str, Any], ProcessResult]:
         """Run ``conclave run`` with these arguments. Return its JSON report and the finished process."""
         command = [self._python, "-m", "conclave.command.main", "run", *arguments, "--json", *self._threads]

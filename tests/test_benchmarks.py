@@ -16,6 +16,7 @@ from benchmarks.paxos import Paxos
 from benchmarks.peers import Conclave, Spin, counts_of_pan, pan
 from benchmarks.process import Failed
 from benchmarks.ring import Ring
+from benchmarks.timed_raft import TimedRaft
 from benchmarks.viewstamped import Viewstamped
 from tests.random_cases import large
 
@@ -43,6 +44,7 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
         large(Paxos(3, 2)),
         large(KRaft(3, 1, max_epoch=1)),
         Viewstamped(3, 1, 1),
+        pytest.param(TimedRaft(3, 1), marks=pytest.mark.middle),
         *(
             pytest.param(one, marks=pytest.mark.full)
             for one in (Paxos(2, 2, 4), Paxos(3, 3, 1, 1), Bully(3, 1, 1, True, 10), Ring(3, 1, 0, True, 8))
@@ -51,7 +53,7 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
     ids=str,
 )
 def test_both_forms_have_the_counts_of_conclave(
-    model: Bully | Ring | Paxos | KRaft | Viewstamped, tmp_path: Path
+    model: Bully | Ring | Paxos | KRaft | Viewstamped | TimedRaft, tmp_path: Path
 ) -> None:
     line = counted(cases.benchmark_of("", model, 0, 0))
     for reduces in (False, True):
@@ -82,8 +84,9 @@ def test_termination_fails_if_larger_identities_are_discarded(reduces: bool, tmp
         (cases.chang_roberts("", cr.one_order(4), 0, 0), ":: c > ", ":: c != "),
         (cases.benchmark_of("", Paxos(3, 2), 0, 0), "latest[i] % P : i", "i : i"),
         (cases.benchmark_of("", KRaft(3, 0, 1), 0, 0), "(voted[me] == N || voted[me] == sender)", "true"),
+        (cases.benchmark_of("", TimedRaft(3, 0, 1), 0, 0), "!has_voted[me]", "true"),
     ],
-    ids=["all identities are forwarded", "votes are ignored", "nodes vote twice"],
+    ids=["all identities are forwarded", "votes are ignored", "nodes vote twice", "timed nodes vote twice"],
 )
 def test_the_reduction_keeps_a_violated_invariant(
     line: cases.Benchmark, right: str, wrong: str, tmp_path: Path
