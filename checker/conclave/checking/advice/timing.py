@@ -197,14 +197,14 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
     """Find nodes that wait forever: for a leader that is gone, or for the end of an election."""
     if verdict.property not in PROGRESS or verdict.outcome is not Outcome.VIOLATED or most_lasting_leaders(trace):
         return
-    if any(declare_bound(result, verdict, trace)):
+    if "uniqueness" in result.violated or any(declare_bound(result, verdict, trace)):  # these explain it
         return
     last = trace.states[-1]
     live = live_nodes(trace, last)
     followed = {view(trace, state, "leader_of", i) for state in lasting_states(trace) for i in live}
     if live and followed <= {*trace.nodes} - {*live}:
         yield Suggestion(f"all live nodes follow a leader that is down. To notice that, {_HEARTBEATS}")
-    elif len(followed - {None}) == 1 and followed & {*live} and "suspects" in names_in_user_code(type(result.model)):
+    elif followed & {*live} and "suspects" in names_in_user_code(type(result.model)):
         problem = "a node follows one that is up but no longer leads, for which suspects is false"
         yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
     elif trace.loop_start == len(trace) and 2 * len(live) > len(trace.nodes) and any(step.sent for step in trace):

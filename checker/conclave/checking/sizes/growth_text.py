@@ -189,10 +189,17 @@ def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> st
         return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
     if is_falling:
         return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
-    bound = f"To bound the model, write within({var} < 3) before each statement that increases {var}"
+    purpose = "To bound the model,"
     if clock_of(model) is None and len(declared_timeouts(model)) > 1:
-        bound = f"First give each timeout its after=, since one may overtake another again and again. {bound}"
+        purpose = "First give each timeout its after=, since one may keep overtaking another. If it still grows,"
+    elif _has_slow_links(model):
+        purpose = f"First see what holds with {SLOW_LINKS}=0. If it still grows,"
+    bound = f"{purpose} write within({var} < 3) before each statement that increases {var}"
     return _or_counter(bound, model, path, "int" if value_type.is_open else str(value_type))
+
+
+def _has_slow_links(model: Model) -> bool:
+    return clock_of(model) is not None and bool(model.networks and model.parameters[SLOW_LINKS])
 
 
 def _expression_for(path: str, node: str) -> str:
@@ -235,7 +242,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
 
     if not Traits.of(model).has_editable_rules:
         return more + SMALLER
-    if clock_of(model) is not None and model.networks and model.parameters[SLOW_LINKS]:
+    if _has_slow_links(model):
         more += f"add {SLOW_LINKS}=0, which stops checking late messages, or "
     search = exploration.sample_search
     if search is None or search.depth < 3:
