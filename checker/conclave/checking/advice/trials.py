@@ -129,8 +129,9 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
 
 
 def run_trials(trials: Sequence[Trial], deadline: Deadline) -> None:
-    """Note the findings that arrive by the deadline. The first trials get the cores first."""
+    """Note the findings that arrive by the deadline. The cores go to the trials in turn, and to guesses last."""
     waiting = [trial for trial in trials if trial.suggestion.change is not None]
+    waiting.sort(key=lambda trial: trial.suggestion.is_guess)
     running: dict[Worker, Trial] = {}
     with suppress(GaveUp, OSError), ExitStack() as workers, interruptible(deadline):  # OSError: no process can start
         while waiting or running:
