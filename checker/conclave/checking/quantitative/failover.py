@@ -5,6 +5,7 @@ The path runs through states that are owed a leader, takes no fault and no tie, 
 """
 
 from dataclasses import replace
+from itertools import dropwhile
 
 import numpy as np
 
@@ -51,8 +52,6 @@ def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
         return Failover(counted * clock.resolution, is_exact, trace)
     if longest.lasso is not None and counted:
         return Failover(None, True, trace)
-    if runs.exploration.is_reduced:  # between two representatives, the replay may have chosen a fault
-        raise NeedsFullGraph
     raise ReplayError(f"a run that is to be without a leader for {longest.value} ticks is so for {counted}")
 
 
@@ -92,7 +91,8 @@ def _final_ticks(trace: Trace) -> int:
     clocked = Interpreter(trace.model).clocked
     assert clocked is not None
     ticks = 0
-    for step in reversed(trace.steps):
+    # The step that elects may be followed by the receipt of messages that the search has dropped.
+    for step in dropwhile(lambda step: not clocked.moment(step.before).is_owed_a_leader, reversed(trace.steps)):
         if restarts_outage(step.rule) or not clocked.moment(step.before).is_owed_a_leader:
             break
         ticks += step.rule.timing is Timing.TICK

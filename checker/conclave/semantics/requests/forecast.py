@@ -8,7 +8,8 @@ The forecast sets the budget of the explorer's speculative work: detecting symme
 """
 
 import math
-from dataclasses import dataclass, replace
+from collections.abc import Hashable
+from dataclasses import dataclass, field, replace
 
 from conclave.semantics.requests.progress import Progress
 
@@ -55,6 +56,8 @@ class Budget:
     """What the searches so far suggest as the size of the model. Larger sizes never make it smaller."""
     drops_messages: bool = False
     """Whether a search has found it worthwhile to drop obsolete messages, so that the next one does so at once."""
+    symmetries: dict[Hashable, bool] = field(default_factory=dict)
+    """What earlier proofs of symmetry have found. With other sizes, it only tells which are worth another proof."""
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 

@@ -293,8 +293,10 @@ class SampledStates:
     def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
         renaming = Renaming(Terms(), self._node, permutation)
-        if any(self._differs(renaming, state) for state in self._states):
-            return True
+        for k, state in enumerate(self._states):
+            if self._differs(renaming, state):
+                self._states.insert(0, self._states.pop(k))  # it is likely to refute the next permutation, too
+                return True
         del self._states[_LATER_SAMPLE:]  # a model with one symmetry rarely hides an asymmetry
         return False
 

@@ -149,7 +149,7 @@ class SymmetryReduction:
 
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
-        from conclave.engines.search.symmetry.group import find_group
+        from conclave.engines.search.symmetry.group import Permutation, find_group
         from conclave.engines.search.symmetry.proof import SampledStates, SymmetryProver
 
         system = self._native.system
@@ -157,8 +157,20 @@ class SymmetryReduction:
 
         unreduced = self.current.unreduced
         samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
-        prover = SymmetryProver(system, node, lambda permutation: samples is not None and samples.refutes(permutation))
-        group = find_group(nodes, prover.is_symmetry)
+        known = request.budget.symmetries
+        asked = tuple(predicate.name for predicate in system.predicates)
+
+        def is_refuted(permutation: Permutation) -> bool:
+            if (asked, permutation) in known:
+                return not known[asked, permutation]
+            return samples is not None and samples.refutes(permutation)
+
+        def is_symmetry(permutation: Permutation) -> bool:
+            known[asked, permutation] = prover.is_symmetry(permutation)
+            return known[asked, permutation]
+
+        prover = SymmetryProver(system, node, is_refuted)
+        group = find_group(nodes, is_symmetry)
         if group.size == 1:
             return None
 

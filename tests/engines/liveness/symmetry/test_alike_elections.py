@@ -1,0 +1,63 @@
+"""Generated elections get the same verdicts and failover times on representatives as on all states."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from conclave.checking.run_engine import run_engine
+from conclave.engines.search.symmetry import step_matching, symmetry_reduction
+from conclave.engines.search.symmetry.proof import SymmetryProver
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Run
+from tests.engines.liveness.symmetry.alike_elections import alike_election, coin_election
+from tests.generation.examples import batches
+from tests.random_models import RandomModel
+
+PROPERTIES = ("termination", "recovery", "no dead end")
+
+
+@pytest.fixture(autouse=True)
+def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
+
+
+def compared(generate: Callable[[Random], RandomModel], seed: int) -> Run:
+    """Return the run on representatives."""
+    made = generate(Random(seed))
+    request = Request(made.model(), "model", PROPERTIES, 256 << 20, threads=1, is_bounded=True)
+    some, whole = (run_engine(replace(request, options={"no_symmetry": off}), "explorer") for off in (False, True))
+    found, expected = ([(v.outcome, v.cause, v.vacuous, v.failover) for v in run.verdicts] for run in (some, whole))
+    assert found == expected, made.source
+    assert some.figures.representatives < some.figures.states == whole.figures.states
+    return some
+
+
+def needs_all_states(run: Run) -> bool:
+    return any("one by one" in note for note in run.notes)
+
+
+@pytest.mark.soundness
+@batches(3, middle=12, full=32)
+def test_elections_with_durations(seeds: range) -> None:
+    for seed in seeds:
+        assert not needs_all_states(compared(alike_election, seed))
+
+
+@pytest.mark.soundness
+@batches(5, middle=16, full=60)
+def test_elections_by_coins(seeds: range) -> None:
+    for seed in seeds:
+        run = compared(coin_election, seed)
+        assert not (run.holds and needs_all_states(run))
+
+
+def test_messages_that_name_nodes_need_no_solver(monkeypatch: pytest.MonkeyPatch) -> None:
+    elections = (alike_election(Random(seed)) for seed in range(100))
+    made = next(one for one in elections if "about=i" in one.source and "n = Param(3)" in one.source)
+    system = compile_model(made.model())
+    monkeypatch.delattr(step_matching, "check")
+    assert SymmetryProver(system, type(system.model).Node).is_symmetry((1, 0, 2))
