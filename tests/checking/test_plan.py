@@ -79,6 +79,7 @@ def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
     monkeypatch.setattr(counted_first, "_LARGE", 0)
     patient = {"impatient": "self.lacks_leader(i)", "waits": "True", "resigns": "False", "grants": "True"}
     model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else patient))
+    model = type(model)(**{**model.parameters, "slow_links": seed // 4})
     with recording() as log:
         first = run_engine(Request(model, threads=1, is_single=True), "auto")
     assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))

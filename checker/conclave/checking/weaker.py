@@ -16,10 +16,11 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.asking.background import Process
 from conclave.checking.asking.follow_up import as_search, follow_up
 from conclave.checking.asking.log import asking, new_entry
+from conclave.checking.questions import FIRST_BUDGET
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -158,7 +159,9 @@ def _is_within(weaker: Changes, stronger: Changes) -> bool:
 
 def _findings(request: Request, check: Callable[[Request], Run]) -> Iterator[list[_Finding]]:
     too_large: list[Changes] = []
-    for changes in weaker_configurations(request.model):
+    # More early timeouts would take longer than the next configuration.
+    timing = {EARLY_TIMEOUTS: FIRST_BUDGET} if has_unstated_budget(request.model) else {}
+    for changes in (timing | lower for lower in weaker_configurations(request.model)):
         if any(_is_within(other, changes) for other in too_large):
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters

@@ -1,7 +1,7 @@
 """Lets the counted copy answer in place of a large model with durations.
 
 Timers keep the terms of the nodes close together. So the copy mostly reaches no horizon, and has the states of one
-term, which the bounded model repeats for each. If all properties hold in it, nothing is left to ask. The search of the
+term, which the bounded model repeats for each. If all properties hold in it, that is the answer. The search of the
 bounded model waits meanwhile, and goes on as soon as the copy reaches a horizon or a violation.
 """
 
@@ -62,6 +62,7 @@ class CountedFirst:
 
     def _try_copy(self) -> None:
         from conclave.checking.beyond.counting import counted_copy
+        from conclave.checking.beyond.number_flow import largest_bound
 
         request = self._request
         if self._is_tried or request.deadline.remaining == 0:
@@ -72,12 +73,15 @@ class CountedFirst:
         if copy is None or not copy.blank.is_exact or copy.blank.ranges or may_wait_for_counting(request.model):
             return
 
+        spread = largest_bound(request.model) + 1  # a message may name the term after the last
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
         with suppress(ModelMistake, _Unsuitable), asking("with counters"):
-            found = self._search(replace(quiet, model=copy.widest_model(), budget=Budget(has_many_states=True)))
+            found = self._search(replace(quiet, model=copy.with_spread(spread), budget=Budget(has_many_states=True)))
             if _stands_for_model(found):
                 note = f"checked without the bound, with {copy.blank.names} as a Counter"
-                raise _Answered(replace(found, model=request.model, sizes=(), notes=(*found.notes, note)))
+                raise _Answered(
+                    replace(found, model=request.model, sizes=(), counted=found, notes=(*found.notes, note))
+                )
             if found.interrupted:
                 raise KeyboardInterrupt
             if all(verdict.is_final and not verdict.horizon for verdict in found.verdicts):
@@ -91,6 +95,9 @@ class CountedFirst:
 
 
 def _stands_for_model(found: Run) -> bool:
-    """Each property has to hold in all runs, unless no time is left for the bounded model either."""
+    """Each property has to hold, unless no time is left for the bounded model either.
+
+    A search without obsolete messages names the spread as its horizon, although it has not reached it.
+    """
     decided = (verdict for verdict in found.verdicts if verdict.cause not in (Cause.TIME, Cause.INTERRUPT))
-    return all(verdict.is_proof and not verdict.horizon for verdict in decided)
+    return all(verdict.is_proof and not verdict.extent.states_at_horizon for verdict in decided)

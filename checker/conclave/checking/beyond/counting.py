@@ -103,9 +103,6 @@ class CountedCopy:
         self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
         self.may_cover = is_exact and self._widest in self._spreads
 
-    def widest_model(self) -> Model:
-        return self._with_spread(self._widest)
-
     def start(self, request: Request, background: Background) -> None:
         with suppress(ModelMistake):
             background.start_search(self._question(request, self._spreads[0], self._names), check_with_sizing)
@@ -132,13 +129,13 @@ class CountedCopy:
                 break
         return found
 
-    def _with_spread(self, spread: int) -> Model:
+    def with_spread(self, spread: int) -> Model:
         sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
         return resized(self._model, sizes)
 
     def _question(self, request: Request, spread: int, names: Collection[str]) -> Request:
         """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
-        question = follow_up(request, self._with_spread(spread), names, self._max_states)
+        question = follow_up(request, self.with_spread(spread), names, self._max_states)
         return replace(question, budget=Budget(has_many_states=True))
 
     def _explore(self, request: Request, spread: int, background: Background) -> Run | None:

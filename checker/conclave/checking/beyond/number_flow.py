@@ -80,6 +80,11 @@ def countable_flows(model: Model, ranges: Iterable[str]) -> list[Flow]:
     return [flow for flow in flows if flow.is_increased and not flow.is_plain]
 
 
+def largest_bound(model: Model) -> int:
+    """Return the largest constant or parameter that a ``within`` reads."""
+    return max((value for value in _Analysis(model, set()).in_bounds if type(value) is int), default=0)
+
+
 class _Scope(NamedTuple):
     function: core.Function
     is_in_bound: bool = False
@@ -95,6 +100,7 @@ class _Analysis:
         self._subscripts: list[tuple[Flow, int, Flow]] = []
         """Each ``base[k]`` with its result. Whether the base is a tuple is known only at the end."""
         self.slots: list[Flow] = []
+        self.in_bounds: list[object] = []
 
         for name, declaration in model.declared_variables.items():
             self._declare(declaration, name, self._flows[name])
@@ -144,7 +150,19 @@ class _Analysis:
     def _flow(self, node: core.Node, scope: _Scope) -> Flow:
         flow = self._evaluate(node, scope)
         flow.root.is_bounded |= scope.is_in_bound
+        if scope.is_in_bound:
+            self.in_bounds.append(self._constant(node, scope))
         return flow
+
+    def _constant(self, node: core.Node, scope: _Scope) -> object:
+        match node:
+            case core.Constant(value=value):
+                return value
+            case core.Outer():
+                return _outer(node, scope)
+            case core.Attribute(name=name):
+                return self._model.parameters.get(name, getattr(type(self._model), name, None))
+        return None
 
     def _evaluate(self, node: core.Node, scope: _Scope) -> Flow:
         match node:

@@ -13,6 +13,7 @@ from conclave.base.numerals import plural
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
 from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.beyond.sample import Sample
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
 from conclave.checking.verdicts.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.language.params import UNLIMITED
@@ -41,6 +42,10 @@ def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Bac
 
     model = with_sizes_of(of_states.model, further_questions(request.model)[0].model)
     background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), ask)
+    if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
+        from conclave.checking.beyond.look import start_compiled_runs
+
+        start_compiled_runs(model, Sample(tuple(names), {}, is_brief=False), background)
 
 
 def check_more_early_timeouts(
