@@ -154,14 +154,8 @@ def _starved_timeouts(check: Check) -> Run:
     from conclave.checking.timing.assumptions import name_timing
     from conclave.checking.timing.starvation import withhold_if_starved, without_starving_loops
 
-    def ask_and_look(request: Request, engine: str) -> Run:
-        return look(request, check.ask(request, engine))
-
-    def look(request: Request, result: Run) -> Run:
-        return revision.revise_beyond_horizon(request, result, check.background)
-
     result = without_starving_loops(check.result)
-    result = withhold_if_starved(check.request, result, check.early_timeouts, ask_and_look, look)
+    result = withhold_if_starved(check.request, result, check.early_timeouts, check.ask)
     return name_timing(check.request, result, check.early_timeouts)
 
 

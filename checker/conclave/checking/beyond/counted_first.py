@@ -1,8 +1,8 @@
 """Lets the counted copy answer in place of a large model with durations.
 
-Timers keep the terms of the nodes close together. So the copy mostly reaches no horizon, and has the states of one
-term, which the bounded model repeats for each. If all properties hold in it, that is the answer. The search of the
-bounded model waits meanwhile, and goes on as soon as the copy reaches a horizon or a violation.
+Timers keep the terms of the nodes close together. So the copy mostly has the states of one term, which the bounded
+model repeats for each. If all properties hold in it, with a spread wider than the bound, that is the answer. The search
+of the bounded model waits meanwhile, and goes on if the copy has a violation, or if its terms drift apart.
 """
 
 from collections.abc import Callable
@@ -20,6 +20,10 @@ from conclave.semantics.results.verdict import Run
 
 _LARGE = 200_000
 """Finding so many states takes less time than compiling the copy. A draft with a bug rarely has more."""
+_GROWING_FRONTIER = 0.15
+"""Terms drift apart if the copy reaches its horizon with this share of its states unexplored. It would then outgrow the
+bounded model. With much less, ``tests/durations/elections/prevote.py crashes=1`` takes three times as long.
+"""
 
 
 class _Answered(BaseException):
@@ -38,6 +42,7 @@ class CountedFirst:
         self._request = request
         self._search = search
         self._is_tried = False
+        self._has_all_states = False
         self._counted: Run | None = None
 
     def check(self) -> Run:
@@ -56,6 +61,7 @@ class CountedFirst:
     def _take_states(self, result: Run) -> None:
         """The search may have ended between two reports."""
         if result.figures is not None and result.figures.states > _LARGE and result.holds:
+            self._has_all_states = True
             self._try_copy()
         if self._request.on_partial_result is not None:
             self._request.on_partial_result(replace(result, counted=self._counted))
@@ -69,16 +75,18 @@ class CountedFirst:
             return
         self._is_tried = True
         copy = counted_copy(request, Run(request.model, request.name, {}, ()), request.selection.names)
-        # A Range that the copy replaces may be too small for the bound, which is an error of the bounded model alone.
-        if copy is None or not copy.blank.is_exact or copy.blank.ranges or may_wait_for_counting(request.model):
+        bound = largest_bound(request.model)
+        if copy is None or bound is None or not copy.blank.is_exact or may_wait_for_counting(request.model):
+            return
+        if copy.blank.ranges:  # one may be too small for the bound, which is an error of the bounded model alone
             return
 
-        spread = largest_bound(request.model) + 1  # a message may name the term after the last
+        spread = bound + 1  # a message may name the term after the last
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
         with suppress(ModelMistake, _Unsuitable), asking("with counters"):
             found = self._search(replace(quiet, model=copy.with_spread(spread), budget=Budget(has_many_states=True)))
             if _stands_for_model(found):
-                note = f"checked without the bound, with {copy.blank.names} as a Counter"
+                note = f"checked with {copy.blank.names} as a Counter, in place of its bound"
                 raise _Answered(
                     replace(found, model=request.model, sizes=(), counted=found, notes=(*found.notes, note))
                 )
@@ -88,16 +96,14 @@ class CountedFirst:
                 self._counted = found
 
     def _watch_copy(self, progress: Progress) -> None:
-        if progress.is_at_horizon or progress.violated:
+        may_be_larger = self._has_all_states or progress.frontier > _GROWING_FRONTIER * progress.states
+        if progress.violated or (progress.is_at_horizon and may_be_larger):
             raise _Unsuitable
         if self._request.on_progress is not None:
             self._request.on_progress(progress)
 
 
 def _stands_for_model(found: Run) -> bool:
-    """Each property has to hold, unless no time is left for the bounded model either.
-
-    A search without obsolete messages names the spread as its horizon, although it has not reached it.
-    """
+    """Each property has to hold, unless no time is left for the bounded model either."""
     decided = (verdict for verdict in found.verdicts if verdict.cause not in (Cause.TIME, Cause.INTERRUPT))
-    return all(verdict.is_proof and not verdict.extent.states_at_horizon for verdict in decided)
+    return all(verdict.is_proof for verdict in decided)

@@ -250,9 +250,7 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
             verdicts = tuple(replace(v, is_proved_beyond=v.property in proved) for v in verdicts)
     if partly := [name for name in holding if name in unknown and name not in proved]:
         notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
-    return replace(
-        result, verdicts=verdicts, notes=tuple(notes), proved_beyond=result.proved_beyond.union(counted.proved)
-    )
+    return replace(result, verdicts=verdicts, notes=tuple(notes), holding_with_counters=counted.holding)
 
 
 def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:

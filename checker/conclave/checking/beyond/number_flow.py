@@ -80,9 +80,11 @@ def countable_flows(model: Model, ranges: Iterable[str]) -> list[Flow]:
     return [flow for flow in flows if flow.is_increased and not flow.is_plain]
 
 
-def largest_bound(model: Model) -> int:
-    """Return the largest constant or parameter that a ``within`` reads."""
-    return max((value for value in _Analysis(model, set()).in_bounds if type(value) is int), default=0)
+def largest_bound(model: Model) -> int | None:
+    """Return the largest constant or parameter that a ``within`` reads; None if one computes its bound."""
+    analysis = _Analysis(model, set())
+    numbers = [value for value in analysis.in_bounds if type(value) is int]
+    return max(numbers) if numbers and not analysis.has_computed_bound else None
 
 
 class _Scope(NamedTuple):
@@ -101,6 +103,7 @@ class _Analysis:
         """Each ``base[k]`` with its result. Whether the base is a tuple is known only at the end."""
         self.slots: list[Flow] = []
         self.in_bounds: list[object] = []
+        self.has_computed_bound = False
 
         for name, declaration in model.declared_variables.items():
             self._declare(declaration, name, self._flows[name])
@@ -152,6 +155,7 @@ class _Analysis:
         flow.root.is_bounded |= scope.is_in_bound
         if scope.is_in_bound:
             self.in_bounds.append(self._constant(node, scope))
+            self.has_computed_bound |= isinstance(node, core.Binary)
         return flow
 
     def _constant(self, node: core.Node, scope: _Scope) -> object:

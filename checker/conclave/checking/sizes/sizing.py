@@ -38,7 +38,7 @@ from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import BDD, EXPLORER, POR
+from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.pumping import find_pump
 
@@ -298,14 +298,21 @@ class _SizeSearch:
         explores = self._engine == EXPLORER
         options = {} if explores else self._request.options
 
-        for _ in range(_PROBE_ROUNDS):
+        is_sample = self._engine == SIMULATE and self._request.max_states is not None  # a further question of the plan
+        for _ in range(1 if is_sample else _PROBE_ROUNDS):
             if self._grows_given or requested <= self._violated.keys() or self._overflowed(result) is None:
                 break
             growing = {size: n for size, n in open_sizes(result.model).items() if size.is_in_state and n}
             sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
             try:
                 larger = resized(result.model, sizes)
-                result = self._search(larger, EXPLORER if explores else "", options=options, max_states=_PROBE_STATES)
+                result = self._search(
+                    larger,
+                    EXPLORER if explores else "",
+                    options=options,
+                    max_states=_PROBE_STATES,
+                    is_endless=is_sample,
+                )
             except (ModelMistake, GaveUp):
                 break
 

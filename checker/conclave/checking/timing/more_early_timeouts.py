@@ -172,8 +172,8 @@ class _Search:
         if not any(verdict.cause is Cause.UNBOUNDED for verdict in found.verdicts):
             self._sized = found.model
 
-        # What the counted copy has proved does not depend on how large the numbers are, only on how far apart.
-        is_brief = not request.selection.temporal and {*request.properties} <= self._first.proved_beyond
+        # What holds in the counted copy does not depend on how large the numbers are, only on how far apart.
+        is_brief = not request.selection.temporal and {*request.properties} <= self._first.holding_with_counters.keys()
         return revise_beyond_horizon(request, found, self._background, is_brief)
 
     def _ask(self, question: TimingQuestion, request: Request) -> None:

@@ -1,12 +1,14 @@
 """Withholds the verdicts that a starved timeout puts in doubt; see ``semantics/traces/starved_timeouts.py``."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.follow_up import Ask, follow_up, with_grace, with_sizes_of
+from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.verdicts.unknown import starved
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
@@ -33,9 +35,6 @@ _MAX_STATES = 300_000
 _RUNS = 500
 """Each run is searched for a loop, which costs far more than taking it."""
 
-Look = Callable[[Request, Run], Run]
-"""Revises a result by runs beyond the horizon."""
-
 
 def without_starving_loops(result: Run) -> Run:
     """A loop in which a timeout never expires is no counterexample, whichever engine has found it."""
@@ -47,13 +46,7 @@ def without_starving_loops(result: Run) -> Run:
     return replace(result, verdicts=tuple(map(judged, result.verdicts)))
 
 
-def starved(verdict: Verdict) -> Verdict:
-    """Return "unknown" for a verdict whose run starves a timeout."""
-    reason = describe_starvation(verdict.trace) or "a timeout never expires in this run"
-    return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason))
-
-
-def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int], ask: Ask, look: Look) -> Run:
+def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int], ask: Ask) -> Run:
     """Withhold the verdicts about all runs if a timeout can starve, since what follows it is missing from them.
 
     covered: the budgets of early timeouts that are larger than the model's. Without a limit, no timeout has to wait.
@@ -72,9 +65,11 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
         if same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
-            found = _look_beyond(question, same[0], look)
+            found = _look_beyond(
+                question, same[0], is_brief=budget == own and same[0].property in result.holding_with_counters
+            )
         else:
-            found = search_starvation(question, ask)
+            found = search_starvation(question, lambda one, engine: revise_beyond_horizon(one, ask(one, engine)))
 
     if found is not None and shows_starvation(found):
         return replace(
@@ -101,11 +96,11 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     return None
 
 
-def _look_beyond(request: Request, proof: Verdict, look: Look) -> Verdict:
+def _look_beyond(request: Request, proof: Verdict, is_brief: bool) -> Verdict:
     """Up to the horizon, the proof of another property has the answer already."""
     name = NO_STARVED_TIMEOUT.name
     known = Run(request.model, request.name, {}, (replace(proof, property=name),))
-    return look(follow_up(request, request.model, [name]), known).verdict(name)
+    return revise_beyond_horizon(follow_up(request, request.model, [name]), known, is_brief=is_brief).verdict(name)
 
 
 def shows_starvation(found: Verdict) -> bool:
@@ -140,9 +135,11 @@ def _proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
 def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budget: int) -> bool:
     """A bound may end the loop, too, unless the counted copy has a proof with the same early timeouts."""
     is_cut = any(limit.kind is LimitKind.WITHIN for proof in proofs for limit in proof.limits)
+    is_cut |= result.counted is not None and any(proof.horizon for proof in proofs)  # a spread stands for the bound
     if request.is_bounded or not is_cut:
         return True
-    is_counted = any(proof.property in result.proved_beyond for proof in proofs)
+    counted = [result.holding_with_counters.get(proof.property, proof) for proof in proofs]
+    is_counted = not any(proof.horizon for proof in counted)
     return is_counted and budget == budget_of(request.model) and not may_wait_for_counting(request.model)
 
 

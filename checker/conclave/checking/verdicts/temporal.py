@@ -15,8 +15,8 @@ from dataclasses import replace
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.timing.starvation import starved
 from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
+from conclave.checking.verdicts.unknown import starved
 from conclave.engines.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,

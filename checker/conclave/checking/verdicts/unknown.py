@@ -9,7 +9,8 @@ from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalPrope
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run, Stop, VerdictBuilder
+from conclave.semantics.results.verdict import Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
@@ -95,3 +96,9 @@ def with_skipped_properties(request: Request, name: str, result: Run) -> Run:
     reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
     unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
     return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))
+
+
+def starved(verdict: Verdict) -> Verdict:
+    """Return "unknown" for a verdict whose run starves a timeout."""
+    reason = describe_starvation(verdict.trace) or "a timeout never expires in this run"
+    return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason))

@@ -95,6 +95,8 @@ class Request:
     """The depth of the state space, if an exhaustive search has determined it."""
     finds_sizes: bool = True
     """Whether to enlarge an open size and retry after an overflow, rather than report a model error."""
+    is_endless: bool = False
+    """Whether no size suffices. An overflow then ends one random run, and not the whole sample."""
     max_states: int | None = None
     """Approximate number of states after which the explorer stops."""
     budget: Budget = field(default_factory=Budget, compare=False)

@@ -470,8 +470,8 @@ class Run:
     """The properties in ``left_out`` that were asked for."""
     looked_beyond: frozenset[str] = frozenset()
     """The properties whose verdicts have been tested beyond the horizon already."""
-    proved_beyond: frozenset[str] = frozenset()
-    """Those of them that hold in all runs if the bounded numbers are counters."""
+    holding_with_counters: Mapping[str, Verdict] = field(default_factory=dict)
+    """Those of them that hold if the bounded numbers are counters, each with that verdict."""
     counted: Run | None = None
     """A complete search with such counters, which the engine passes on to the look beyond the horizon."""
     is_cut_short: bool = False
