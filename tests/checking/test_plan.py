@@ -6,9 +6,10 @@ from random import Random
 
 import pytest
 
+from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
 from conclave.checking.beyond import compiled_runs, counted_first, look
-from conclave.checking.run_engine import run_engine
+from conclave.checking.run_engine import dispatch, run_engine
 from conclave.command.main import main
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.request import Request
@@ -111,6 +112,14 @@ def test_links_start_with_room_for_a_stall(period, stall):
     with recording() as log:
         assert run_engine(Request(model)).holds
     assert [entry.sizes for entry in log if entry.question == "as given"] == [{"net": 16}]
+
+
+def test_a_sample_goes_on_after_a_link_has_overflowed():
+    model = define(
+        BEATS.replace("timeout(after={period})", "rule") + "\n    @invariant\n    def claim(self): return True"
+    )["Beats"]()
+    result = dispatch(as_sample(follow_up(Request(model), model, (), max_states=1)), "simulate")
+    assert any(note.startswith("2 000 random runs") for note in result.notes)
 
 
 def test_the_option_prints_the_searches_beside_the_json(capsys):

@@ -25,10 +25,10 @@ from conclave.checking.timing.starvation import (
     is_unfinished,
     search_starvation,
     shows_starvation,
-    starved,
 )
 from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
+from conclave.checking.verdicts.unknown import starved
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
 from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
 from conclave.engines.every_n.prover import InvariantProver

@@ -13,6 +13,8 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import asking
 from conclave.checking.timing.starvation import may_wait_for_counting
+from conclave.language.data.sizes import open_sizes, resized, size_overrides
+from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -87,9 +89,8 @@ class CountedFirst:
             found = self._search(replace(quiet, model=copy.with_spread(spread), budget=Budget(has_many_states=True)))
             if _stands_for_model(found):
                 note = f"checked with {copy.blank.names} as a Counter, in place of its bound"
-                raise _Answered(
-                    replace(found, model=request.model, sizes=(), counted=found, notes=(*found.notes, note))
-                )
+                model = _with_capacities_of(found.model, request.model)
+                raise _Answered(replace(found, model=model, sizes=(), counted=found, notes=(*found.notes, note)))
             if found.interrupted:
                 raise KeyboardInterrupt
             if all(verdict.is_final and not verdict.horizon for verdict in found.verdicts):
@@ -107,3 +108,9 @@ def _stands_for_model(found: Run) -> bool:
     """Each property has to hold, unless no time is left for the bounded model either."""
     decided = (verdict for verdict in found.verdicts if verdict.cause not in (Cause.TIME, Cause.INTERRUPT))
     return all(verdict.is_proof for verdict in decided)
+
+
+def _with_capacities_of(copy: Model, model: Model) -> Model:
+    """The walks beyond the horizon need them."""
+    names = {size.name for size in open_sizes(model)}
+    return resized(model, {name: value for name, value in size_overrides(copy).items() if name in names})

@@ -75,7 +75,7 @@ class Simulation:
         """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
         requested = {prop for prop in self._checked if prop.name not in self.left_out}
         # After an overflow of an open size, the runs start again with more capacity.
-        while self.runs != runs and not self._has_overflowed():
+        while self.runs != runs and (self.request.is_endless or not self._has_overflowed()):
             # Once the stated properties are violated, a model error is not worth all the time that is left.
             seeks_error = self.request.selection.errors and (runs is not None or self.runs < DEFAULT_RUNS)
             is_open = NO_MODEL_ERROR not in self.violations and (seeks_error or not requested)
