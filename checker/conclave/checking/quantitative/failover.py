@@ -9,10 +9,10 @@ from itertools import dropwhile
 
 import numpy as np
 
-from conclave.engines.liveness.costs.bounds import Extremum, maximum_cost
-from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.costs.bounds import Extremum, longest_stretch
+from conclave.engines.liveness.graph.csr import BoolArray, region_of
 from conclave.engines.liveness.graph.lasso import Path, path_along
-from conclave.engines.liveness.graph.shortest_paths import paths_from
+from conclave.engines.liveness.graph.shortest_paths import breadth_first
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
@@ -27,16 +27,16 @@ from conclave.semantics.results.outage import Failover
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace
 
-_LEADERLESS = Atom("a leader is owed", is_owed_a_leader)
+LEADERLESS = Atom("a leader is owed", is_owed_a_leader)
 
 
 def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
     """Raise ``NeedsFullGraph`` if a graph of representatives cannot give the figure, or its run."""
-    runs.evaluate([_LEADERLESS])
-    is_leaderless = runs.values(_LEADERLESS).holds
+    runs.evaluate([LEADERLESS])
+    is_leaderless = runs.values(LEADERLESS).holds
     is_exact = runs.sink is None and not runs.exploration.system.may_miss_horizon
     # On representatives, this also shows that the predicate is symmetric.
-    if not runs.holds_somewhere(_LEADERLESS, Valuation({_LEADERLESS.name: is_leaderless}, {})):
+    if not runs.holds_somewhere(LEADERLESS, Valuation({LEADERLESS.name: is_leaderless}, {})):
         return Failover(0, is_exact)
 
     # Ticks are left out while no timer runs, but time passes all the same until a plain rule is taken.
@@ -64,10 +64,9 @@ def _keeps_time(clock: Clock, rule: Rule) -> bool:
 
 
 def _longest_path(runs: RunGraph, is_leaderless: BoolArray) -> Extremum:
-    goes_on = runs.transitions_of(lambda rule: not restarts_outage(rule) and rule not in HORIZONS)
-    is_tick = runs.transitions_of(lambda rule: rule.timing is Timing.TICK)
-    graph = replace(runs.graph.restricted(goes_on), initial=np.flatnonzero(is_leaderless))
-    return maximum_cost(graph, ~is_leaderless, is_tick[goes_on])
+    goes_on = runs.labels_of(lambda rule: not restarts_outage(rule) and rule not in HORIZONS)
+    is_tick = runs.labels_of(lambda rule: rule.timing is Timing.TICK)
+    return longest_stretch(runs.graph, ~is_leaderless, goes_on, is_tick, runs.trimmed)
 
 
 def _replayed(runs: RunGraph, longest: Extremum) -> Trace:
@@ -79,7 +78,9 @@ def _replayed(runs: RunGraph, longest: Extremum) -> Trace:
     assert outage is not None
 
     graph = runs.graph
-    before = path_along(graph, paths_from(graph, graph.initial).path(outage.initial))
+    is_nearer = np.arange(graph.states) <= outage.initial  # the search numbers the states level by level
+    tree = breadth_first(graph.offsets, graph.targets, region_of(is_nearer), graph.initial)
+    before = path_along(graph, tree.path(outage.initial))
     steps = (*before.steps, *outage.steps)
     if lasso is None:
         return replay(runs.exploration.model, *runs.decode_path(before.initial, steps))

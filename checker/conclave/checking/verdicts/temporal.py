@@ -202,6 +202,14 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
         atoms += atoms_of(formula).values()
         if witness is not None:
             atoms += atoms_of(witness).values()
+
+    model = runs.exploration.model
+    if properties and is_timed(model):
+        atoms += atoms_of(none_starves(model)).values()
+    if clock_of(model) and any(prop.function is recovery for prop, _ in properties):
+        from conclave.checking.quantitative.failover import LEADERLESS
+
+        atoms.append(LEADERLESS)
     runs.evaluate(atoms)
 
 

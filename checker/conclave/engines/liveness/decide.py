@@ -78,6 +78,7 @@ def check(
     finds_vacuity: bool = True,
     free_memory: int | None = None,
     rewrite: Callable[[Formula], Formula] = lambda formula: formula,
+    core: BoolArray | None = None,
 ) -> TemporalResult:
     """Decide an LTL formula on all fair runs, or a CTL formula in all initial states.
 
@@ -86,12 +87,13 @@ def check(
     fairness: the fairness constraints; none by default. CTL ignores them.
     free_memory: bytes available for the product with a Büchi automaton.
     rewrite: applied to the formula, and to its antecedents, before they are decided.
+    core: see ``TemporalChecker``.
 
     Raise ``UsageError`` for unknown names, arrays of the wrong length, and formulas that are too large or mix LTL with
     CTL. Raise ``MemoryError`` if the product does not fit.
     """
     fairness = fairness or FairnessGroups.none(graph.label_count)
-    checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory)
+    checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory, core)
 
     original = as_formula(formula)
     uses_ctl = is_ctl(original)
@@ -119,6 +121,16 @@ class TemporalChecker:
     valuation: Valuation
     fairness: FairnessGroups
     free_memory: int | None = None
+    core: BoolArray | None = None
+    """A mask of the first states. Those outside it lie on no cycle."""
+
+    @cached_property
+    def may_recur(self) -> BoolArray:
+        """A superset of the states that a run can visit forever."""
+        states = np.ones(self.graph.states, np.bool_)
+        if self.core is not None:
+            states[: self.core.size] = self.core
+        return states | self.graph.terminal
 
     @property
     def ctl(self) -> CtlChecker:
@@ -206,12 +218,18 @@ class TemporalChecker:
         region = region_of(self.states_satisfying(shape.hold))
         acceptance = EMPTY
         required = (1 << len(shape.recur)) - 1
-        for k, recurring in enumerate(shape.recur):
-            bits = self.states_satisfying(recurring).astype(np.int32) << k
-            acceptance = acceptance | bits if k else bits
+        if shape.recur:
+            acceptance = np.zeros(graph.states, np.int32)
+            candidates = np.flatnonzero(self.may_recur)
+            for k, recurring in enumerate(shape.recur):
+                acceptance[candidates] |= self.states_satisfying(recurring)[candidates].astype(np.int32) << k
         arena = Arena.from_graph(graph, self.fairness, vertex_acceptance=acceptance, required=required)
         if not shape.is_plain:
             return self._find_settled_sccs(shape, arena, region)
+        if self.core is not None:
+            is_candidate = self.may_recur & (region == 0)
+            if not self.fair_sccs(arena, region_of(is_candidate), np.flatnonzero(is_candidate)).count:
+                return None
 
         to_trigger = None
         if shape.trigger is None:
@@ -238,8 +256,10 @@ class TemporalChecker:
         """The same for a shape that is not plain. The arena gets one more vertex, and some SCCs may be out of reach."""
         graph = self.graph
         region = np.append(region, np.int32(-1))
-        loop_region = np.where(np.append(self.states_satisfying(shape.lasting), False), region, np.int32(-1))
-        loops = graph.diverted(self.labels_of((*shape.forbidden, *shape.ceasing)))
+        loop_region = np.where(
+            np.append(self.states_satisfying(shape.lasting) & self.may_recur, False), region, np.int32(-1)
+        )
+        loops = graph.diverted(self.labels_of((*shape.forbidden, *shape.ceasing)), loop_region)
         arena = Arena.from_graph(loops, self.fairness, arena.vertex_acceptance, required=arena.required)
         # Reachability is computed last, since most formulas hold without it.
         anywhere = self.fair_sccs(arena, loop_region, np.flatnonzero(loop_region == 0))

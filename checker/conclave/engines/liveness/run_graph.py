@@ -29,7 +29,8 @@ from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.labels import Labels, is_tick, queues_with_unstable_head
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
-from conclave.engines.liveness.graph.scc import find_sccs, has_cycle
+from conclave.engines.liveness.graph.scc import Trimmed, find_sccs, has_cycle, trim
+from conclave.engines.liveness.graph.spent_faults import spent_faults
 from conclave.engines.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
 from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
@@ -127,6 +128,19 @@ class RunGraph:
     @cached_property
     def fairness(self) -> FairnessGroups:
         return self.labels.fairness()
+
+    @cached_property
+    def trimmed(self) -> Trimmed:
+        """The graph without the horizon and the faults that cannot recur. Its core is mostly the few steady states."""
+        graph = self.graph
+        is_spent = np.isin(self.labels.rules(), [*spent_faults(self.exploration.system)])
+        followed = ~is_spent & ~self.labels.horizon()
+        return trim(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), (graph.labels, followed))
+
+    @property
+    def core(self) -> BoolArray:
+        """A superset of the states on cycles, to which all formulas confine their search for loops."""
+        return np.zeros(self.graph.states, np.bool_) if self.is_acyclic else self.trimmed.core
 
     @cached_property
     def widened_model(self) -> WidenedModel:
@@ -227,8 +241,11 @@ class RunGraph:
 
     def transitions_of(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
         """Return the mask of the transitions of ``graph`` whose rules are meant."""
-        by_rule = np.array([is_meant(rule) for rule in self.exploration.system.rules])
-        return self.graph.labeled(by_rule[self.labels.rules()])
+        return self.graph.labeled(self.labels_of(is_meant))
+
+    def labels_of(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
+        by_rule = np.array([is_meant(rule) for rule in self.exploration.system.rules], np.bool_)
+        return np.asarray(by_rule[self.labels.rules()])
 
     def values(self, atom: Atom) -> AtomValues:
         """Return the values of an atom that was passed to ``evaluate``."""
@@ -298,6 +315,7 @@ class RunGraph:
             fairness=view.fairness,
             free_memory=self.free_memory,
             rewrite=self.weaken,
+            core=None if is_ctl(formula) else self.core,
         )
 
     def checker(
@@ -308,7 +326,9 @@ class RunGraph:
         graph: the graph for LTL with other initial states, or with transitions diverted to a further state.
         """
         variant = self.graph_for(TRUE)
-        return TemporalChecker(graph or variant.graph, valuation, fairness or variant.fairness, self.free_memory)
+        return TemporalChecker(
+            graph or variant.graph, valuation, fairness or variant.fairness, self.free_memory, self.core
+        )
 
     def cut_counterexample(self, formula: Formula, valuation: Valuation) -> Lasso | None:
         """Return a counterexample to an LTL formula that only runs into the sink can violate, or None."""

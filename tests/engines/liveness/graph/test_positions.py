@@ -8,7 +8,6 @@ import pytest
 from hypothesis import given
 
 from conclave.base.errors import UsageError
-from conclave.engines.liveness.graph import valuation as valuations
 from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
 from conclave.language.formulas.formula import Formula, always, eventually, implies, until
 from tests.engines.liveness.generate import arrays, graph_of, graphs, random_case, random_state_formula
@@ -41,8 +40,7 @@ def conjunction(rng: Random) -> Formula:
     return claim
 
 
-@pytest.mark.parametrize("chunk", [1, 3, 1 << 20])
-def test_random_graphs(monkeypatch: pytest.MonkeyPatch, chunk: int) -> None:
+def test_random_graphs() -> None:
     def compare(case: Case, claim: Formula) -> bool:
         every = [(state, label) for state in range(len(case.edges)) for label, _ in case.moves(state)]
         expected = any(holds(case, claim, *moment) for moment in every)
@@ -50,7 +48,6 @@ def test_random_graphs(monkeypatch: pytest.MonkeyPatch, chunk: int) -> None:
         assert holds_somewhere(graph_of(case), claim, valuation) == expected
         return expected
 
-    monkeypatch.setattr(valuations, "CHUNK", chunk)
     found = map_examples(compare, graphs(), strategy_of(conjunction), seeds=range(cases(400)))
     assert 0.2 < sum(found) / len(found) < 0.9
 

@@ -69,12 +69,11 @@ def test_trimming_keeps_the_vertices_reachable_from_cycles(case: Case, rng: Rand
 
 
 def test_in_degree_overflow() -> None:
-    """They are not counted; all components are looked for then."""
     hub = 300
     graph = Graph.from_arrays(
         [*range(hub + 1), hub + 1, hub + 1], [hub] * hub + [hub + 1], [0] * (hub + 1), list(range(hub))
     )
     arena = Arena.from_graph(graph, fairness_of(random_case(Random(0), fair=False)))
     region = np.zeros(graph.states, np.int32)
-    assert trim_acyclic(arena, region)[0] == -1
+    assert trim_acyclic(arena, region)[0] == 0
     assert found(arena, region) == {frozenset([hub + 1])}

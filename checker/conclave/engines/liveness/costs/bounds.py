@@ -4,7 +4,7 @@ The cost of a run is the sum of its transition weights up to the first goal stat
 positive weight, dynamic programming over the SCCs in reverse topological order gives both bounds. Otherwise such a
 cycle shows that the maximum is unbounded, and the minimum is a shortest path (E. W. Dijkstra, Numer. Math. 1, 1959)."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -15,13 +15,14 @@ from conclave.engines.liveness.costs.kernels_bounds import (
     compute_scc_costs,
     find_heavy_edge,
     find_scc_exit,
+    longest_in_order,
     run_dijkstra,
 )
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.lasso import Lasso, Path, Steps, path_along
-from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.scc import Trimmed, find_sccs, trim
 from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
@@ -89,6 +90,34 @@ def maximum_cost(graph: Graph, goal: BoolArray, edge_weights: ArrayLike) -> Extr
     if most.value == max_to_goal.max(initial=-1):  # a run that goes on to the goal says more
         return analysis.maximum(max_to_goal, ends=False)
     return most
+
+
+def longest_stretch(
+    graph: Graph, goal: BoolArray, allowed: BoolArray, counted: BoolArray, trimmed: Trimmed
+) -> Extremum:
+    """Return the most ``counted`` steps on a path of ``allowed`` labels before a goal, from any state that is none.
+
+    trimmed: the graph with at least these labels. Without a cycle, one pass in its order suffices.
+    """
+    rest = trim(graph.offsets, graph.targets, region_of(trimmed.core & ~goal), (graph.labels, allowed))
+    if rest.core.any():
+        usable = replace(graph.restricted(graph.labeled(allowed)), initial=np.flatnonzero(~goal))
+        return maximum_cost(usable, goal, usable.labeled(counted))
+
+    # A step counts twice and the goal once, so that a path that goes on to the goal wins a tie.
+    gains = np.where(allowed, 2 * counted, np.iinfo(np.int32).min).astype(np.int32)
+    best = goal.astype(np.int32)
+    for order in (rest.order, trimmed.order):
+        call(longest_in_order, graph.offsets, graph.targets, graph.labels, gains, goal, order, order.size, best)
+
+    start = state = int(np.argmax(np.where(goal, -1, best)))
+    steps = []
+    while not goal[state] and best[state]:
+        steps.append(
+            next((k, target) for k, target in graph.successors(state) if gains[k] + best[target] == best[state])
+        )
+        state = steps[-1][1]
+    return Extremum(int(best[start]) // 2, Path(start, tuple(steps)))
 
 
 def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:

@@ -87,6 +87,24 @@ def compute_scc_costs(
 
 
 @export
+def longest_in_order(
+    offsets: Longs, targets: Halves, labels: Halves, gains: Ints, goal: Bytes, order: Ints, count: int, best: Ints
+) -> int:
+    """Raise ``best`` of each state that is no goal to the most that a label gains plus ``best`` of its target.
+
+    order: topological for the labels whose gain is not negative. The others must never be the best.
+    """
+    for k in range(count):
+        state = order[count - 1 - k]
+        if goal[state] == 0:
+            most = 0
+            for edge in range(offsets[state], offsets[state + 1]):
+                most = max(most, gains[labels[edge]] + best[targets[edge]])
+            best[state] = most
+    return count
+
+
+@export
 def find_scc_exit(
     offsets: Longs,
     targets: Halves,

@@ -13,7 +13,13 @@ from conclave.base.errors import UsageError
 from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.kernel_calls import call
-from conclave.engines.liveness.graph.kernels_csr import copy_selected, count_selected, look_up, reverse_edges
+from conclave.engines.liveness.graph.kernels_csr import (
+    copy_selected,
+    count_selected,
+    divert_edges,
+    look_up,
+    reverse_edges,
+)
 
 BoolArray = NDArray[np.bool_]
 Int32Array = NDArray[np.int32]
@@ -109,11 +115,17 @@ class Graph:
         call(copy_selected, self.labels, self.transitions, kept, labels)
         return Graph(offsets, targets[:-1], labels[:-1], self.initial)
 
-    def diverted(self, avoided: BoolArray) -> Graph:
-        """Add a last state, to which the transitions with the ``avoided`` labels lead. They thus stay enabled."""
+    def diverted(self, avoided: BoolArray, region: Int32Array | None = None) -> Graph:
+        """Add a last state, to which the transitions with the ``avoided`` labels lead. They thus stay enabled.
+
+        The transitions of states outside ``region`` get arbitrary targets, which take no memory.
+        """
         targets = self.targets
         if avoided.any():
-            targets = np.where(self.labeled(avoided), np.uint32(self.states), targets)
+            assert avoided.size >= self.label_count
+            targets = np.zeros(self.transitions, np.uint32)
+            region = np.zeros(self.states, np.int32) if region is None else region
+            call(divert_edges, self.offsets, self.targets, self.labels, self.states, region, avoided, targets)
         return Graph(np.append(self.offsets, self.transitions), targets, self.labels, self.initial)
 
     def labeled(self, labels: BoolArray) -> BoolArray:

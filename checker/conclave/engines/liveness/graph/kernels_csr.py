@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
+from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline
 
 SETTLED = 255
-"""The in-degree that marks a vertex as removed by a sweep."""
+"""The in-degree that marks a vertex as removed."""
+_SATURATED = 254
+"""From this in-degree on, the rest is counted in a second array. Bytes keep the first in the cache."""
 
 
 @export
@@ -52,55 +54,99 @@ def look_up(table: Bytes, indices: Halves, count: int, values: Bytes) -> int:
 
 
 @export
-def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, in_degree: Bytes, queue: Ints) -> int:
-    """Repeatedly remove the vertices of in-degree 0. Return how many remain, or -1 if an in-degree overflows.
+def divert_edges(
+    offsets: Longs, targets: Halves, labels: Halves, states: int, region: Ints, avoided: Bytes, diverted: Halves
+) -> int:
+    """Copy the targets of the states in ``region``, with the number ``states`` for those of avoided labels."""
+    for state in range(states):
+        if region[state] >= 0:
+            for edge in range(offsets[state], offsets[state + 1]):
+                diverted[edge] = max(targets[edge], states * avoided[labels[edge]])
+    return states
 
-    The remaining vertices are those that a cycle can reach. This is faster than an SCC search (A. B. Kahn, *Topological
-    sorting of large networks*, CACM 5(11), 1962).
 
+@export
+def find_edge(offsets: Longs, labels: Halves, states: int, is_source: Bytes, is_label: Bytes) -> int:
+    """Return the first edge with such a source and label, or -1."""
+    for state in range(states):
+        if is_source[state] != 0:
+            for edge in range(offsets[state], offsets[state + 1]):
+                if is_label[labels[edge]] != 0:
+                    return edge
+    return -1
+
+
+@inline
+def lower_degree(in_degree: Bytes, excess: Ints, vertex: int, amount: int) -> None:
+    rest = amount
+    if in_degree[vertex] == _SATURATED:
+        rest = max(amount - excess[vertex], 0)
+        excess[vertex] -= amount - rest
+    in_degree[vertex] -= rest
+
+
+@export
+def trim_sources(
+    offsets: Longs,
+    targets: Halves,
+    labels: Halves,
+    followed: Bytes,
+    last_label: int,
+    region: Ints,
+    vertices: int,
+    in_degree: Bytes,
+    excess: Ints,
+    order: Ints,
+) -> int:
+    """Repeatedly remove the vertices of in-degree 0, list them in ``order``, and return their number.
+
+    This is faster than an SCC search (A. B. Kahn, *Topological sorting of large networks*, CACM 5(11), 1962).
+
+    followed: whether the edges with a label count. All from ``last_label`` on share an entry.
     region: negative for the vertices to ignore.
-    in_degree: initially 0; afterwards 0 or ``SETTLED`` for the removed vertices.
-    queue: a buffer with a slot for each vertex.
+    in_degree, excess: initially 0. The former becomes ``SETTLED`` for the removed vertices.
     """
-    remaining = 0
     for vertex in range(vertices):
         if region[vertex] >= 0:
-            remaining += 1
             for edge in range(offsets[vertex], offsets[vertex + 1]):
-                count = in_degree[targets[edge]] + 1
-                if count == SETTLED and region[targets[edge]] >= 0:
-                    return -1  # the in-degree does not fit into a byte
-                in_degree[targets[edge]] = count
+                target = targets[edge]
+                amount = followed[min(labels[edge], last_label)]
+                if in_degree[target] == _SATURATED:
+                    excess[target] += amount
+                else:
+                    in_degree[target] += amount
 
     # Sweeps read memory sequentially, so they beat the queue as long as each removes many vertices.
+    tail = 0
     is_productive = True
     while is_productive:
-        removed = 0
+        before = tail
         for vertex in range(vertices):
             if in_degree[vertex] == 0 and region[vertex] >= 0:
                 in_degree[vertex] = SETTLED
-                removed += 1
+                order[tail] = vertex
+                tail += 1
                 for edge in range(offsets[vertex], offsets[vertex + 1]):
-                    in_degree[targets[edge]] -= 1
-        remaining -= removed
-        is_productive = removed * 32 > vertices
+                    lower_degree(in_degree, excess, targets[edge], followed[min(labels[edge], last_label)])
+        is_productive = (tail - before) * 128 > vertices
 
-    tail = 0
+    head = tail
     for vertex in range(vertices):
         if in_degree[vertex] == 0 and region[vertex] >= 0:
-            queue[tail] = vertex
+            in_degree[vertex] = SETTLED
+            order[tail] = vertex
             tail += 1
-    head = 0
     while head < tail:
-        vertex = queue[head]
+        vertex = order[head]
         head += 1
         for edge in range(offsets[vertex], offsets[vertex + 1]):
             target = targets[edge]
-            in_degree[target] -= 1
+            lower_degree(in_degree, excess, target, followed[min(labels[edge], last_label)])
             if in_degree[target] == 0 and region[target] >= 0:
-                queue[tail] = target
+                in_degree[target] = SETTLED
+                order[tail] = target
                 tail += 1
-    return remaining - tail
+    return tail
 
 
 @export

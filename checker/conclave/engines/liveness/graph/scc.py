@@ -4,9 +4,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.engines.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.kernel_calls import call
-from conclave.engines.liveness.graph.kernels_csr import trim_sources
+from conclave.engines.liveness.graph.kernels_csr import SETTLED, trim_sources
 from conclave.engines.liveness.graph.kernels_scc import tarjan
 
 
@@ -40,16 +40,29 @@ def find_sccs(offsets: Int64Array, targets: UInt32Array, region: Int32Array, roo
     return Sccs(component, order[: bounds[count]].copy(), bounds[: count + 1].copy())
 
 
+class Trimmed(NamedTuple):
+    """The mask of the vertices that a cycle can reach, and all others in topological order."""
+
+    core: BoolArray
+    order: Int32Array
+
+
+def trim(
+    offsets: Int64Array, targets: UInt32Array, region: Int32Array, only: tuple[UInt32Array, BoolArray] | None = None
+) -> Trimmed:
+    """Divide the vertices whose entry in ``region`` is not negative.
+
+    only: the label of each edge, and the mask of the labels whose edges count.
+    """
+    labels, followed = only or (targets, np.ones(1, np.bool_))
+    vertices = offsets.size - 1
+    in_degree = np.zeros(vertices, np.uint8)
+    excess, order = np.zeros((2, vertices), np.int32)
+    edges = offsets, targets, labels, followed, followed.size - 1
+    count = call(trim_sources, *edges, region, vertices, in_degree, excess, order)
+    return Trimmed((in_degree != SETTLED) & (region >= 0), order[:count])
+
+
 def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> bool:
     """Return whether the vertices with the entry 0 in ``region`` contain a cycle. The other entries must be -1."""
-    vertices = region.size
-    members = np.flatnonzero(region == 0)
-    buffers = np.zeros(vertices, np.uint8), np.empty(vertices, np.int32)
-    remaining = call(trim_sources, offsets, targets, region, vertices, *buffers)
-    if remaining >= 0:
-        return remaining > 0
-
-    # An in-degree is too large for trimming. A cycle is a self-loop, or puts several vertices into one SCC.
-    sources = np.repeat(np.arange(vertices, dtype=np.uint32), np.diff(offsets))
-    has_loop = bool((region[sources[sources == targets]] == 0).any())
-    return has_loop or find_sccs(offsets, targets, region, members).bounds.size - 1 < members.size
+    return bool(trim(offsets, targets, region).core.any())

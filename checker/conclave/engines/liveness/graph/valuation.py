@@ -11,6 +11,8 @@ from conclave.base.errors import UsageError
 from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import BoolArray, Graph
+from conclave.engines.liveness.graph.kernel_calls import call
+from conclave.engines.liveness.graph.kernels_csr import find_edge
 from conclave.language.formulas.formula import (
     And,
     Atom,
@@ -27,9 +29,6 @@ from conclave.language.formulas.formula import (
     is_propositional,
     steps_of,
 )
-
-CHUNK = 1 << 20
-"""Number of transitions that are evaluated in one batch."""
 
 
 @dataclass(frozen=True)
@@ -101,10 +100,24 @@ def holds_somewhere(graph: Graph, formula: Formula, valuation: Valuation) -> boo
     if terminals.size and evaluate_at(formula, valuation, terminals, None).any():
         return True
 
-    for first in range(0, graph.transitions, CHUNK):
-        edges = np.arange(first, min(first + CHUNK, graph.transitions))
-        sources = np.searchsorted(graph.offsets, edges, side="right") - 1
-        if evaluate_at(formula, valuation, sources, graph.labels[edges]).any():
+    # For all labels that match the same step names, the formula is one about the state.
+    count = graph.label_count
+    unseen = np.ones(count, np.bool_)
+    matches = np.array([unseen, *(valuation.steps[name][:count] for name in steps_of(formula))], np.bool_).T
+
+    def leaf(part: Formula) -> BoolArray:
+        if isinstance(part, StepAtom):
+            return np.full(graph.states, valuation.steps[part.name][label], np.bool_)
+        if not isinstance(part, Atom):
+            raise UsageError(f"{part} does not speak of one moment alone")
+        return np.ascontiguousarray(valuation.atoms[part.name], np.bool_)
+
+    while unseen.any():
+        label = int(np.argmax(unseen))
+        alike = np.asarray((matches == matches[label]).all(axis=1))
+        unseen &= ~alike
+        holds = evaluate_connectives(formula, graph.states, leaf)
+        if call(find_edge, graph.offsets, graph.labels, graph.states, holds, alike) >= 0:
             return True
     return False
 

@@ -58,9 +58,10 @@ class DoomedStates:
         doomed: BoolArray = self._is_inside & ~exists_until(graph, graph.terminal & self._is_inside)
         for fairness in (self._variant.fairness, *self._runs.weaker_fairness.values()):
             if doomed.any():
-                arena = Arena.from_graph(self._variant.graph.diverted(self._fault_labels), fairness)
                 checker = self._runs.checker(self._valuation, fairness)
-                loops = checker.fair_sccs(arena, region_of(np.append(doomed, False)), np.flatnonzero(doomed))
+                region = region_of(np.append(doomed & checker.may_recur, False))
+                arena = Arena.from_graph(self._variant.graph.diverted(self._fault_labels, region), fairness)
+                loops = checker.fair_sccs(arena, region, np.flatnonzero(region == 0))
                 doomed &= ~exists_until(graph, np.bincount(loops.vertices, minlength=graph.states) > 0, doomed)
         return doomed
 

@@ -18,9 +18,8 @@ from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.kernel_calls import call
-from conclave.engines.liveness.graph.kernels_csr import SETTLED, trim_sources
 from conclave.engines.liveness.graph.kernels_scc import classify_components
-from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.scc import find_sccs, trim
 from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.buchi import BuchiAutomaton
@@ -110,7 +109,7 @@ def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairS
     if core_size == 0 and not terminals.size:
         return FairSccs(EMPTY, np.zeros(1, np.int64))
     # Trimming has not helped enough to pay for the search of reachable vertices below.
-    if core_size < 0 or core_size > MAX_CORE_FRACTION * arena.vertices:
+    if core_size > MAX_CORE_FRACTION * arena.vertices:
         return _refine_sccs(arena, region, roots)
 
     tree = None
@@ -165,11 +164,9 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
 
 
 def trim_acyclic(arena: Arena, region: Int32Array) -> tuple[int, BoolArray]:
-    """Return the number (-1 if unknown) and the mask of the vertices in ``region`` that a cycle can reach."""
-    in_degree = np.zeros(arena.vertices, np.uint8)
-    queue = np.empty(arena.vertices, np.int32)
-    core_size = call(trim_sources, arena.offsets, arena.targets, region, arena.vertices, in_degree, queue)
-    return core_size, (in_degree != 0) & (in_degree != SETTLED) & (region >= 0)
+    """Return the number and the mask of the vertices in ``region`` that a cycle can reach."""
+    core = trim(arena.offsets, arena.targets, region).core
+    return int(np.count_nonzero(core)), core
 
 
 def accepting_terminals(arena: Arena, region: Int32Array) -> Int64Array:

@@ -95,7 +95,7 @@ class QuotientGraph(RunGraph):
         if self.search.symmetry.group.nodes > MAX_PERMUTED_NODES or not self.renamed.preserves_cut_steps:
             raise NeedsFullGraph
         plain = super().checker(valuation, fairness, graph)
-        return _QuotientChecker(plain.graph, valuation, plain.fairness, self.free_memory, runs=self)
+        return _QuotientChecker(plain.graph, valuation, plain.fairness, self.free_memory, plain.core, runs=self)
 
     def cut_counterexample(self, formula: Formula, valuation: Valuation) -> Lasso | None:
         # Such a run is fair however the nodes are renamed. Its path keeps the values of symmetric conditions only.

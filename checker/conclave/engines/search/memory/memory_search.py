@@ -487,11 +487,9 @@ class MemorySearch(Search):
         """Run the kernels until the time ``end``, or until maintenance is needed."""
         before = self.transitions
         is_early = before < threshold(SLEEP_SETS_AFTER, low=0)
-        if self._footprints is not None and not is_early:
-            footprints = self._footprints()
-            # With counters, skipping edges saves less than the log does, which spares the graph a second expansion.
-            if self.log is None or not any(footprint.is_raw for footprint in footprints):
-                self._enable_sleep_sets(footprints)
+        # Skipping edges saves less than the log does, which spares the graph a second expansion.
+        if self._footprints is not None and not is_early and self.log is None:
+            self._enable_sleep_sets(self._footprints())
 
         # The kernels count transitions, so the measured rate turns the time into a budget.
         budget = before + threshold(max(1000, int(self._rate * min(_SLICE, end - start))), low=100)
