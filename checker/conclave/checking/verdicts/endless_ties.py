@@ -16,8 +16,8 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.verdicts.forced_ties import states_with_forced_ties
 from conclave.engines.liveness.ctl import exists_until
-from conclave.engines.liveness.graph.csr import BoolArray
-from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.csr import BoolArray, region_of
+from conclave.engines.liveness.graph.scc import find_sccs, trim
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.settling import tying_timeouts
@@ -53,25 +53,28 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
     graph = runs.graph
     rules = runs.exploration.system.rules
 
-    is_regular = runs.transitions_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
-    is_tie = runs.transitions_of(lambda rule: rule.is_clocked_tie)
-    may_end = ~graph.origins(is_regular & runs.transitions_of(lambda rule: rule.is_fair))
+    is_regular = runs.labels_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
+    is_untied = is_regular & ~runs.labels_of(lambda rule: rule.is_clocked_tie)
+    may_end = ~graph.origins(graph.labeled(is_regular & runs.labels_of(lambda rule: rule.is_fair)))
     is_cut_off = graph.origins(runs.transitions_of(lambda rule: rule is HORIZONS[0]))
 
-    without_ties = graph.restricted(is_regular & ~is_tie)
-    everywhere = np.zeros(graph.states, np.int32)
-    component = find_sccs(without_ties.offsets, without_ties.targets, everywhere, np.arange(graph.states)).component
-    component_of_source = np.repeat(component, np.diff(graph.offsets))
-    is_in_loop = is_regular & ~is_tie & (component_of_source == component[graph.targets])
+    core = trim(graph.offsets, graph.targets, region_of(runs.core), (graph.labels, is_untied)).core
+    loops = graph.part(core, is_untied)
+    component = find_sccs(loops.offsets, loops.targets, region_of(core), np.flatnonzero(core)).component
+    component_of_source = np.repeat(component, np.diff(loops.offsets))
+    is_in_loop = component_of_source == component[loops.targets]
+
+    def with_step(transitions: BoolArray) -> BoolArray:
+        components = np.zeros(graph.states, np.bool_)
+        components[component_of_source[is_in_loop & transitions]] = True
+        return components
 
     # A loop in which time passes is fair to timeouts and messages. It must not put off a plain rule either.
-    is_lasting = np.zeros(graph.states, np.bool_)
-    is_lasting[component_of_source[is_in_loop & runs.transitions_of(lambda rule: rule.timing is Timing.TICK)]] = True
+    is_lasting = with_step(loops.labeled(runs.labels_of(lambda rule: rule.timing is Timing.TICK)))
     for plain in (rules[k] for k in np.unique(runs.labels.rules())):
         if plain.kind is RuleKind.RULE and plain.is_fair and plain.timing is Timing.LATE and not plain.expiry:
-            is_of_rule = is_regular & runs.transitions_of(partial(is_, plain))
-            is_served = np.zeros(graph.states, np.bool_)
-            is_served[component_of_source[is_in_loop & is_of_rule]] = True
-            is_served[component[~graph.origins(is_of_rule)]] = True
+            is_of_rule = loops.labeled(runs.labels_of(partial(is_, plain)))
+            is_served = with_step(is_of_rule)
+            is_served[component[core & ~loops.origins(is_of_rule)]] = True
             is_lasting &= is_served
-    return exists_until(graph.restricted(is_regular), may_end | is_cut_off | is_lasting[component])
+    return exists_until(graph, may_end | is_cut_off | (core & is_lasting[component]), labels=is_regular)

@@ -7,17 +7,15 @@ This is a Büchi game. The scheduler takes a step of its own, or lets chance cho
 It wins if there are infinitely many ties. What the graph does not tell is decided in favor of chance.
 """
 
-from collections.abc import Callable
 from typing import NamedTuple
 
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, UInt32Array
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, UInt32Array, region_of
 from conclave.engines.liveness.graph.scc import find_sccs
-from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.run_graph import RunGraph
-from conclave.language.model import Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.settling import tying_timeouts
@@ -27,23 +25,26 @@ from conclave.semantics.interpreter.horizon import HORIZON
 
 def states_with_forced_ties(runs: RunGraph) -> BoolArray:
     """Return some of these states, if there are any."""
-    game = _Game(runs)
-    graph = game.graph
-    everywhere = np.zeros(graph.states, np.int32)
-    is_tie = game.labels(lambda rule: rule.is_clocked_tie)
-    is_cut_off = game.labels(lambda rule: rule is HORIZON)
-    horizon = game.moves.origins(is_cut_off[graph.labels])
+    is_regular = runs.labels_of(lambda rule: rule.kind is not RuleKind.FAULT)
+    is_tie = runs.labels_of(lambda rule: rule.is_clocked_tie)
+    is_cut_off = runs.labels_of(lambda rule: rule is HORIZON)
 
-    component = find_sccs(graph.offsets, graph.targets, everywhere, np.arange(graph.states)).component
-    ties = game.moves.where(is_tie[graph.labels])
-    tied = component[ties.sources]
-    in_loop_with_tie = np.isin(component, tied[tied == component[ties.targets]])
-    forced = game.forces_forever(is_tie, in_loop_with_tie & ~horizon)
+    graph = runs.graph.part(runs.core, is_regular)
+    ties = np.flatnonzero(graph.labeled(is_tie))
+    sources = np.searchsorted(graph.offsets, ties, side="right") - 1
+    component = find_sccs(graph.offsets, graph.targets, region_of(runs.core), sources).component
+    tied = component[sources]
+    in_loop_with_tie = np.isin(component, tied[tied == component[graph.targets[ties]]])
+    region = in_loop_with_tie & ~graph.origins(graph.labeled(is_cut_off))
+    forced = _Game(runs, graph.part(region, is_regular)).forces_forever(is_tie, region)
+    if runs.sink is None:
+        return forced
 
     # A bound on the rounds leaves no loop. Near it, every run is cut off, so only the initial states tell.
-    is_faultless = breadth_first(graph.offsets, graph.targets, everywhere, graph.initial).depth >= 0
-    never_settles = game.forces_forever(is_cut_off, is_faultless)
-    forced[graph.initial] |= game.forces(is_tie, never_settles)[graph.initial]
+    initial = graph.initial
+    is_faultless = paths_from(runs.graph.diverted(~is_regular), initial).depth[:-1] >= 0
+    game = _Game(runs, runs.graph.part(is_faultless, is_regular))
+    forced[initial] |= game.forces(is_tie, game.forces_forever(is_cut_off, is_faultless))[initial]
     return forced
 
 
@@ -64,32 +65,24 @@ class _Moves(NamedTuple):
 
 
 class _Game:
-    """The steps other than faults, by who chooses them. A ``goal`` is a mask of labels."""
+    """The steps of a part of the graph without faults, by who chooses them. A ``goal`` is a mask of labels."""
 
-    def __init__(self, runs: RunGraph) -> None:
+    def __init__(self, runs: RunGraph, graph: Graph) -> None:
         model = runs.exploration.model
-        self._rules = runs.exploration.system.rules
-        self._rule_of_label = runs.labels.rules()
-
-        is_regular = self.labels(lambda rule: rule.kind is not RuleKind.FAULT)
-        graph = self.graph = runs.graph.restricted(is_regular[runs.graph.labels])
         sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
-        self.moves = _Moves(graph.states, sources, graph.targets, graph.labels)
+        moves = _Moves(graph.states, sources, graph.targets, graph.labels)
 
         random = tying_timeouts(model.rules)
-        is_tick = self.labels(lambda rule: rule.timing is Timing.TICK)[graph.labels]
-        is_drawn = is_tick | self.labels(lambda rule: rule.method in random)[graph.labels]
-        is_fair = self.labels(lambda rule: rule.is_fair)[graph.labels]
-        is_untimed = ~is_tick & ~self.labels(lambda rule: is_urgent(clock_of(model), rule))[graph.labels]
+        is_tick = runs.labels_of(lambda rule: rule.timing is Timing.TICK)[graph.labels]
+        is_drawn = is_tick | runs.labels_of(lambda rule: rule.method in random)[graph.labels]
+        is_fair = runs.labels_of(lambda rule: rule.is_fair)[graph.labels]
+        is_untimed = ~is_tick & ~runs.labels_of(lambda rule: is_urgent(clock_of(model), rule))[graph.labels]
         # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
-        is_awaited = is_fair & ~is_untimed & ~self.moves.origins(is_tick)[sources]
+        is_awaited = is_fair & ~is_untimed & ~moves.origins(is_tick)[sources]
 
-        self._scheduled = self.moves.where(~is_drawn)
-        self._drawn = self.moves.where(is_drawn | is_awaited)
-        self._owed = self.moves.where(is_fair & is_untimed)
-
-    def labels(self, is_meant: Callable[[Rule], bool]) -> BoolArray:
-        return np.asarray(np.array([*map(is_meant, self._rules)])[self._rule_of_label])
+        self._scheduled = moves.where(~is_drawn)
+        self._drawn = moves.where(is_drawn | is_awaited)
+        self._owed = moves.where(is_fair & is_untimed)
 
     def forces_forever(self, goal: BoolArray, region: BoolArray) -> BoolArray:
         """Shrink ``region`` until the scheduler can force the goal from each state, and no fair rule leads out."""

@@ -52,6 +52,8 @@ class CtlChecker:
 
     def _evaluate(self, formula: CtlFormula) -> BoolArray:
         graph = self.graph
+        if formula.avoids_faults and formula.path + formula.operator == "EF":
+            return exists_until(graph, self.states(formula.parts[0]), labels=~self.valuation.steps[ANY_FAULT])
         if formula.avoids_faults:
             graph = graph.restricted(graph.labeled(~self.valuation.steps[ANY_FAULT]))
         match formula.path + formula.operator, [*map(self.states, formula.parts)]:
@@ -101,8 +103,13 @@ def exists_next(graph: Graph, goal: BoolArray) -> BoolArray:
     return marked
 
 
-def exists_until(graph: Graph, goal: BoolArray, through: BoolArray | None = None) -> BoolArray:
-    """Return the states that satisfy ``E[through U goal]``, or ``EF goal`` if ``through`` is None."""
+def exists_until(
+    graph: Graph, goal: BoolArray, through: BoolArray | None = None, labels: BoolArray | None = None
+) -> BoolArray:
+    """Return the states that satisfy ``E[through U goal]``, or ``EF goal`` if ``through`` is None.
+
+    labels: the mask of those that the path may take, if not all.
+    """
     if not goal.any():
         return goal
     marked = goal.copy()
@@ -110,9 +117,13 @@ def exists_until(graph: Graph, goal: BoolArray, through: BoolArray | None = None
         through = np.ones(graph.states, np.bool_)
 
     # A few sweeps usually reach the fixpoint, and need no transposed graph.
+    followed = np.ones(1, np.bool_) if labels is None else labels
+    edges = graph.offsets, graph.targets, graph.labels, followed, followed.size - 1
     for _ in range(MAX_SWEEPS):
-        if not call(sweep_backward, graph.offsets, graph.targets, graph.states, through, marked):
+        if not call(sweep_backward, *edges, graph.states, through, marked):
             return marked
+    if labels is not None:
+        graph = graph.part(through & ~marked, labels)
     call(search_backward, *graph.transposed, through, marked, np.empty(graph.states, np.int32), graph.states)
     return marked
 

@@ -14,6 +14,7 @@ from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_csr import (
+    copy_part,
     copy_selected,
     count_selected,
     divert_edges,
@@ -114,6 +115,15 @@ class Graph:
         call(copy_selected, self.targets, self.transitions, kept, targets)
         call(copy_selected, self.labels, self.transitions, kept, labels)
         return Graph(offsets, targets[:-1], labels[:-1], self.initial)
+
+    def part(self, states: BoolArray, labels: BoolArray) -> Graph:
+        """Return the graph with only the transitions that begin in one of the states, and have one of the labels."""
+        assert states.size == self.states and labels.size >= self.label_count
+        offsets = np.empty_like(self.offsets)
+        targets, kept = np.empty((2, self.transitions + 1), np.uint32)  # pages that stay unused take no memory
+        arrays = self.offsets, self.targets, self.labels
+        count = call(copy_part, *arrays, self.states, states, labels, offsets, targets, kept)
+        return Graph(offsets, targets[:count], kept[:count], self.initial)
 
     def diverted(self, avoided: BoolArray, region: Int32Array | None = None) -> Graph:
         """Add a last state, to which the transitions with the ``avoided`` labels lead. They thus stay enabled.

@@ -47,6 +47,31 @@ def copy_selected(values: Halves, edges: int, selected: Bytes, copies: Halves) -
 
 
 @export
+def copy_part(
+    offsets: Longs,
+    targets: Halves,
+    labels: Halves,
+    states: int,
+    is_source: Bytes,
+    is_label: Bytes,
+    new_offsets: Longs,
+    new_targets: Halves,
+    new_labels: Halves,
+) -> int:
+    """Copy the edges with such a source and label, and return their number. The copies need one extra slot."""
+    count = 0
+    new_offsets[0] = 0
+    for state in range(states):
+        if is_source[state] != 0:
+            for edge in range(offsets[state], offsets[state + 1]):
+                new_targets[count] = targets[edge]
+                new_labels[count] = labels[edge]
+                count += is_label[labels[edge]]
+        new_offsets[state + 1] = count
+    return count
+
+
+@export
 def look_up(table: Bytes, indices: Halves, count: int, values: Bytes) -> int:
     for k in range(count):
         values[k] = table[indices[k]]

@@ -81,17 +81,28 @@ def mark_predecessors(offsets: Longs, targets: Halves, states: int, goal: Bytes,
 
 
 @export
-def sweep_backward(offsets: Longs, targets: Halves, states: int, through: Bytes, marked: Bytes) -> int:
+def sweep_backward(
+    offsets: Longs,
+    targets: Halves,
+    labels: Halves,
+    followed: Bytes,
+    last_label: int,
+    states: int,
+    through: Bytes,
+    marked: Bytes,
+) -> int:
     """Mark the states in ``through`` that have a marked successor, last state first. Return how many are new.
 
     One sweep misses only the paths that use an edge to a lower number, which are rare in breadth-first order.
+
+    followed: whether the edges with a label count. All from ``last_label`` on share an entry.
     """
     count = 0
     for k in range(states):
         state = states - 1 - k
         if marked[state] == 0 and through[state] != 0:
             for edge in range(offsets[state], offsets[state + 1]):
-                if marked[targets[edge]] != 0:
+                if marked[targets[edge]] & followed[min(labels[edge], last_label)] != 0:
                     marked[state] = 1
                     count += 1
                     break

@@ -5,6 +5,7 @@ only if a kind of fault always leads to one, or if the bounds still leave room t
 """
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 import numpy as np
 
@@ -30,7 +31,6 @@ class DoomedStates:
         graph = self._variant.graph
         self._fault_labels = self._variant.extend_labels(runs.labels.faults())
         self._is_fault = graph.labeled(self._fault_labels)
-        self._faultless = graph.restricted(~self._is_fault)
         self._is_inside = np.arange(graph.states) != runs.graph.states
         self._goals = [goal for goal in goals if is_propositional(goal)]
 
@@ -54,15 +54,16 @@ class DoomedStates:
         return found
 
     def _doomed(self) -> BoolArray:
-        graph = self._faultless
-        doomed: BoolArray = self._is_inside & ~exists_until(graph, graph.terminal & self._is_inside)
+        graph = self._variant.graph
+        reaches = partial(exists_until, graph, labels=~self._fault_labels)
+        doomed: BoolArray = self._is_inside & ~reaches(~graph.origins(~self._is_fault) & self._is_inside)
         for fairness in (self._variant.fairness, *self._runs.weaker_fairness.values()):
             if doomed.any():
                 checker = self._runs.checker(self._valuation, fairness)
                 region = region_of(np.append(doomed & checker.may_recur, False))
-                arena = Arena.from_graph(self._variant.graph.diverted(self._fault_labels, region), fairness)
+                arena = Arena.from_graph(graph.diverted(self._fault_labels, region), fairness)
                 loops = checker.fair_sccs(arena, region, np.flatnonzero(region == 0))
-                doomed &= ~exists_until(graph, np.bincount(loops.vertices, minlength=graph.states) > 0, doomed)
+                doomed &= ~reaches(np.bincount(loops.vertices, minlength=graph.states) > 0, doomed)
         return doomed
 
     def _copies_by_goal(self, doomed: BoolArray) -> tuple[Graph, BoolArray]:
@@ -109,9 +110,10 @@ class DoomedStates:
     def _kinds_of_faults(self, witness: Formula | None) -> Iterator[BoolArray]:
         """Yield for each kind the states to which it leads as the first fault of a run, and those as any."""
         graph = self._variant.graph
-        faults = np.flatnonzero(self._is_fault & self._is_inside[graph.targets])
+        faults = np.flatnonzero(self._is_fault)
+        faults = faults[self._is_inside[graph.targets[faults]]]
         sources = np.searchsorted(graph.offsets, faults, side="right") - 1
-        is_first = paths_from(self._faultless, graph.initial).depth[sources] >= 0
+        is_first = paths_from(graph.diverted(self._fault_labels), graph.initial).depth[sources] >= 0
 
         rules = self._runs.labels.rules()[graph.labels[faults]]
         kinds = [rules == rule for rule in np.unique(rules)]

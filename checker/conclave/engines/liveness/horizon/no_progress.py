@@ -50,14 +50,13 @@ class NoProgressCandidates:
         self._full_graph = graph
         self._all_steps = all_steps
 
-        usable = graph
+        usable = np.ones(runs.labels.count, np.bool_)
         if not all_steps:
-            is_fair = runs.fairness.group_of_label >= 0
-            usable = graph.restricted(graph.labeled(is_fair))
+            usable = runs.fairness.group_of_label >= 0
         elif obligation.avoids_faults:
-            usable = graph.restricted(graph.labeled(~runs.labels.faults()))
-        is_hopeless = ~exists_until(usable, self._goal_states(obligation.goals, usable))
-        self._hopeless = usable.restricted(np.repeat(is_hopeless, np.diff(usable.offsets)))
+            usable = ~runs.labels.faults()
+        is_hopeless = ~exists_until(graph, self._goal_states(obligation.goals, usable), labels=usable)
+        self._hopeless = graph.part(is_hopeless, usable)
         """The subgraph of the states that cannot reach a goal. It is closed under successors."""
         self._is_cut = np.arange(runs.labels.count) >= runs.labels.steps
         self._is_sink = np.arange(graph.states) == graph.states - 1
@@ -147,16 +146,17 @@ class NoProgressCandidates:
         if self._obligation.is_immediate:
             return to_trigger
 
-        is_open = ~self._goal_states(self._obligation.met, self._full_graph)[:-1]
+        is_open = ~self._goal_states(self._obligation.met)[:-1]
         roots = np.flatnonzero(self._triggers & is_open)
         return breadth_first(graph.offsets, graph.targets, region_of(is_open), roots, to_trigger)
 
-    def _goal_states(self, goals: tuple[Formula, ...], graph: Graph) -> BoolArray:
+    def _goal_states(self, goals: tuple[Formula, ...], usable: BoolArray | bool = True) -> BoolArray:
         """Return the states that satisfy a goal predicate or enable a goal step."""
+        graph = self._full_graph
         is_goal = np.zeros(graph.states, np.bool_)
         for goal in goals:
             if isinstance(goal, StepAtom):
-                is_goal |= graph.origins(graph.labeled(self._valuation.steps[goal.name]))
+                is_goal |= graph.origins(graph.labeled(self._valuation.steps[goal.name] & usable))
             else:
                 is_goal[:-1] |= self._valuation.states(goal, graph.states - 1)
         return is_goal

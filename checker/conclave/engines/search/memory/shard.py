@@ -19,7 +19,7 @@ _PADDING = 16
 """Elements after the last root or sleep set that kernels may read but do not use."""
 
 MAX_LOG_BYTES = 1 << 31
-LOG_DIVISOR = 4
+LOG_DIVISOR = 3
 """The logs take at most ``MAX_LOG_BYTES``, and at most the search's memory divided by this."""
 
 _LOG_ENTRY_BYTES = 12
