@@ -101,6 +101,22 @@ def pytest_sessionfinish() -> None:
     gc.freeze()
 
 
+@pytest.fixture(autouse=True)
+def whole_sentences(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Keep sentences in a pipe on one line. Where they break would depend on the length of temporary paths."""
+    from conclave.command import terminal
+
+    with pytest.MonkeyPatch.context() as patch:
+        if "wrapping" not in request.fixturenames:
+            patch.setattr(terminal, "PIPED_WIDTH", 10_000)
+        yield
+
+
+@pytest.fixture(scope="session")
+def wrapping() -> None:
+    """Wrap the output as users see it; see ``whole_sentences``."""
+
+
 @pytest.fixture
 def small_heap() -> Iterator[None]:
     """Hide the objects of other tests from the collector, which would scan them in each collection."""

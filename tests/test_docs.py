@@ -39,6 +39,8 @@ from conclave.language.model import Model
 from tests import random_cases
 from tests.published.test_counts import FILES as PUBLISHED
 
+pytestmark = pytest.mark.usefixtures("wrapping")
+
 TOP = Path(__file__).parent.parent
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
 PICTURE = TOP / "docs" / "bully.svg"

@@ -17,6 +17,8 @@ from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace_text import format_length
 from tests.examples.runs import Lazy
 
+pytestmark = pytest.mark.usefixtures("wrapping")
+
 
 class Jobs(Election):
     """Node 0 leads, and whoever likes does the job."""
@@ -52,7 +54,7 @@ def test_a_screen_has_the_first_counterexample_alone(bully: Run, capsys: pytest.
     assert out.count("Why: ") == 1
     assert "★ no_answer" in out
     assert "5 more violations: add --all to see them" in out
-    assert len(out.splitlines()) < 40
+    assert len(out.splitlines()) < 40 and max(map(len, out.splitlines())) <= 120
     assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("covered  all interleavings")
     assert "(22 362 states" in out
 

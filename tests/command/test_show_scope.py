@@ -33,6 +33,8 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method, Setting
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
+pytestmark = pytest.mark.usefixtures("wrapping")
+
 MAJOR = ["uniqueness", "termination", "recovery", "mine"]
 MINOR = ["no model error", "validity", "agreement", "no dead end"]
 BOUNDS = {LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from conclave.base.numerals import plural
-from conclave.command.terminal import colorize, reworded, wrap_text
+from conclave.command.terminal import colorize, labeled, reworded, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.election_properties import (
@@ -62,9 +62,9 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         lines.append(_folded_line(folded.values()))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
 
-    for reason, names in below.items():
-        subjects = f" ({', '.join(names)})" if len(below) > 1 else ""
-        lines += ["", wrap_text(reworded(reason), f"unknown{subjects}: ")]
+    if below:
+        reasons = [f"{', '.join(names)}: {reason}" if len(below) > 1 else reason for reason, names in below.items()]
+        lines += ["", labeled("unknown", *map(reworded, reasons))]
     return "\n".join(lines)
 
 

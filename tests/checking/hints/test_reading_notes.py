@@ -23,7 +23,7 @@ WAIT = "\n    @rule\n    def wait(self):\n        self.level[0] = 1"
 )
 def test_initial_states_are_counted_and_among_is_explained(declaration, initial, is_noted, capsys):
     run = check(derive(Model, f"    vote = {declaration}{WAIT}"), engine="explorer")
-    show_run(run)
+    show_run(run, verbose=True)
     for text in (capsys.readouterr().out, run_report(run)):
         assert (f"{initial} initial states" in text) == (initial > 1)
         assert ("all keys of vote start with the same value" in text) == is_noted

@@ -39,7 +39,8 @@ def test_the_summary_says_every_n_only_if_all_proofs_are_for_every_n(capsys: pyt
     assert "interleavings, every n" in capsys.readouterr().out
 
     show_run(replace(for_every_n, verdicts=(*for_every_n.verdicts, *for_three.verdicts)))
-    assert "interleavings, n=3" in capsys.readouterr().out
+    out = capsys.readouterr().out
+    assert "every n (one works)" in out and "n=3 (no model error)" in out and "interleavings, every n" not in out
 
 
 def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:

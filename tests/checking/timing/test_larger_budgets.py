@@ -142,6 +142,6 @@ def test_a_budget_with_a_default_is_never_called_idle(budget):
 
 
 def test_the_figures_name_the_budget_of_their_search(claim, capsys):
-    main(["run", claim, "--property", "uniqueness", "--engine", "explorer"])
-    output = capsys.readouterr().out
-    assert "any number of early timeouts, 8 states" in output and "with 1 early timeout: 24 transitions" in output
+    main(["run", claim, "--property", "uniqueness", "--engine", "explorer", "--verbose"])
+    scope, _, figures = capsys.readouterr().out.partition("with 1 early timeout: ")
+    assert "any number of early timeouts (8 states" in scope and ", 24 transitions" in figures
