@@ -53,7 +53,7 @@ class Usurpers(Election):
 def test_leaders_that_change_forever_violate_recovery_without_a_fault() -> None:
     result = check(Usurpers)
     assert [*result.violated] == ["recovery"]
-    assert any('claims = all_but("recovery")' in note and "takes_turns()" in note for note in result.notes)
+    assert "takes_turns()" in result.notes[-2] and 'claims = all_but("recovery")' in result.notes[-1]
 
 
 def test_both_remedies_of_the_note_work_and_say_what_they_leave_out() -> None:

@@ -61,3 +61,10 @@ def test_without_the_second_search_the_note_is_about_the_counterexample(monkeypa
     monkeypatch.setattr(advise, "SECONDS", 0)
     notes = check_election(MAJORITY, 2).notes
     assert any("can_elect" in note and "did not finish" in note and "holds" not in note for note in notes)
+
+
+def test_no_note_if_a_minority_can_elect_and_a_late_crash_blocks_it() -> None:
+    blocked = f"{MAJORITY} or not any(self.leads.values())"
+    model = RandomModel(SOURCE.format(quorum=blocked, declaration=""), ()).model_class
+    run = check(model, n=2, crashes=1, properties="recovery", engine="explorer")
+    assert run.violated and not any("can_elect" in note for note in run.notes)

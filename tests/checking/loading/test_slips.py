@@ -229,11 +229,13 @@ def test_a_crashed_leader_that_all_still_follow_is_told_of_heartbeats(tmp_path):
         file = tmp_path / f"vote{len(text)}.py"
         file.write_text(text.replace("< 3", "< 2"))
         run = check(find_model(str(file)), engine="explorer", properties=["recovery"], n=3, crashes=1, early_timeouts=0)
-        return [note for note in run.notes if "restart_timer on each heartbeat" in note]
+        return " ".join(run.notes)
 
-    (note,) = notes(TERMS)
-    assert note.index("heartbeat") < note.index("all_but")
-    assert not notes(TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))"))
+    note = notes(TERMS)
+    assert note.index("restart_timer on each heartbeat") < note.index("all_but")
+    assert "restart_timer on each heartbeat" not in notes(
+        TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))")
+    )
 
 
 def test_the_remedy_for_random_fits_an_election(complaint):

@@ -128,7 +128,8 @@ def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(cases(64)))
-def test_strong_fairness_is_named_if_it_helps(seed: int) -> None:
+def test_strong_fairness_is_named_if_it_helps(seed: int, trials: None) -> None:
     helps = seed % 2 == 0
     tables = next(t for t in random_tables(seed) if t.can_miss_goal(0) and t.can_miss_goal(SLIPS, True) != helps)
-    assert ('fair="strong"' in verdict_of(tables, "arrives").why) == helps
+    notes = check(model_of(tables), properties=["arrives"], engine="explorer").notes
+    assert any('fair="strong"' in note for note in notes) == helps

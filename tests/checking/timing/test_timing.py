@@ -180,7 +180,7 @@ class RandomClaim(Claim):
 def test_fixed_timeouts_may_tie_forever():
     run = check(Claim, early_timeouts=0)
     assert {"termination", "decides"} <= run.violated.keys()
-    assert any("@timeout(..., random=True)" in note for note in run.notes)
+    assert any("give claim random=True" in note for note in run.notes)
 
 
 @pytest.mark.parametrize("budget", [0, "unlimited"])

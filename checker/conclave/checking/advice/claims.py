@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.advice.views import lasting_states, leaders_in, most_lasting_leaders, view
+from conclave.checking.advice.views import lasting_states, leaders_in, misses_majority, most_lasting_leaders
 from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
@@ -96,7 +96,7 @@ def _with_strong_fairness(strong: tuple[str, ...], trace: Trace | None) -> Sugge
 def need_majority(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     if verdict.property not in PROGRESS or getattr(type(result.model), "can_elect", None) is not Election.can_elect:
         return
-    if view(trace, trace.states[-1], "majority_is_up") is not False:
+    if not misses_majority(trace):
         return
 
     problem = "the run ends without a live and connected majority"

@@ -8,13 +8,20 @@ Durations come before assumptions on timing, because they remove the runs that n
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
-from random import Random
 from typing import Any
 
 from conclave.checking.advice.bounds import declare_bound
 from conclave.checking.advice.claims import PROGRESS
 from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.advice.views import lasting_states, leaders_in, live_nodes, most_lasting_leaders, view
+from conclave.checking.advice.views import (
+    faultless_run,
+    lasting_states,
+    leaders_in,
+    live_nodes,
+    misses_majority,
+    most_lasting_leaders,
+    view,
+)
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.races import TimedRun
@@ -32,15 +39,11 @@ from conclave.language.rules import Fairness, RuleKind, Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, budget_of
 from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.random_loops import random_rules_in_loop
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
-_SAMPLED_STEPS = 60
-"""The length of the random run that shows which timeouts are heartbeats."""
 _SPLIT_VOTE = "in the loop, nodes time out together again and again, as in a split vote"
 _HEARTBEATS = (
     "let the leader send heartbeats from a @timeout(after=...), keep a longer one running at each follower, and call "
@@ -142,20 +145,10 @@ def _describe_durations(durations: Mapping[str, object]) -> str:
 
 def _heartbeats(trace: Trace) -> list[str]:
     """Return the timeouts by which a leader sends and goes on leading, in a random run without faults."""
-    interpreter = Interpreter(trace.model)
-    rules = {rule.name: rule for rule in trace.model.rules if rule.kind is not RuleKind.FAULT}
-    run = random_run(
-        interpreter,
-        trace.initial,
-        Random(0),
-        lambda state, step: interpreter.perform(state, step) if step.rule in rules else None,
-    )
-    names = []
-    for state, outcome in islice(run, _SAMPLED_STEPS):
-        if outcome is None or outcome.state is None or not outcome.sent:
-            continue
-        if all(outcome.sent[0].source in leaders_in(trace, one) for one in (state, outcome.state)):
-            names.append(rules[outcome.step.rule].method)
+    names = set()
+    for before, outcome, after in faultless_run(trace, trace.initial):
+        if outcome.sent and all(outcome.sent[0].source in leaders_in(trace, state) for state in (before, after)):
+            names.add(outcome.step.rule)
     return [rule.name for rule in declared_timeouts(trace.model) if rule.name in names]
 
 
@@ -207,7 +200,7 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
     elif followed & {*live} and "suspects" in names_in_user_code(type(result.model)):
         problem = "a node follows one that is up but no longer leads, for which suspects is false"
         yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
-    elif trace.loop_start == len(trace) and 2 * len(live) > len(trace.nodes) and any(step.sent for step in trace):
+    elif trace.loop_start == len(trace) and any(step.sent for step in trace) and not misses_majority(trace):
         text = "the nodes wait forever. Add a @timeout(after=...) that starts the election again while a node waits"
         if timeouts := [rule.name for rule in declared_timeouts(trace.model)]:
             text += f", and give {join_with_and(timeouts)} a much shorter after={_staying_synchronous(result.model)}"

@@ -1,11 +1,20 @@
-"""Who is up and who leads in the states of a counterexample."""
+"""Who is up and who leads in the states of a counterexample, and in runs near it."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from random import Random
 from typing import Any
 
 from conclave.language.data.types import Plain
 from conclave.language.model import State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
+from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.traces.trace import Trace
+
+_SAMPLED_STEPS = 60
+"""Enough for an election among a few nodes, and a heartbeat after it."""
 
 
 def view(trace: Trace, state: State, method: str, *arguments: Plain) -> Any:
@@ -29,3 +38,31 @@ def lasting_states(trace: Trace) -> Sequence[State]:
 
 def most_lasting_leaders(trace: Trace) -> int:
     return max(len(leaders_in(trace, state)) for state in lasting_states(trace))
+
+
+def faultless_run(trace: Trace, start: State) -> Iterator[tuple[State, StepOutcome, State]]:
+    """Yield the steps of a short random run, each between its two states."""
+    interpreter = Interpreter(trace.model)
+    faults = {rule.name for rule in trace.model.rules if rule.kind is RuleKind.FAULT}
+
+    def perform(state: State, step: Step) -> StepOutcome | None:
+        return None if step.rule in faults else interpreter.perform(state, step)
+
+    for state, outcome in islice(random_run(interpreter, start, Random(0), perform), _SAMPLED_STEPS):
+        if outcome is not None and outcome.state is not None:
+            yield state, outcome, outcome.state
+
+
+def misses_majority(trace: Trace) -> bool:
+    """Return whether a run ends without a majority, unless the same nodes elect a leader if the faults come first."""
+    if view(trace, trace.states[-1], "majority_is_up") is not False:
+        return False
+    interpreter = Interpreter(trace.model)
+    start = trace.initial
+    for step in trace:
+        outcome = interpreter.perform(start, step.step) if step.is_fault_of_environment else None
+        if outcome is not None and outcome.state is not None:
+            start = outcome.state
+    if leaders_in(trace, start) or view(trace, start, "majority_is_up"):
+        return True
+    return not any(leaders_in(trace, state) for _, _, state in faultless_run(trace, start))
