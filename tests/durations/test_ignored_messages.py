@@ -145,7 +145,7 @@ def request_for(model: Any, **more: Any) -> Request:
 
 
 def drops_messages(run: Run) -> bool:
-    return any("without obsolete messages" in verdict.scope for verdict in run.verdicts)
+    return any("skipping ignored messages" in verdict.scope for verdict in run.verdicts)
 
 
 def reduced_system(system: Any) -> Any:

@@ -63,6 +63,14 @@ class _Moves(NamedTuple):
         found[self.sources[mask]] = True
         return found
 
+    def with_variants(self, mask: BoolArray) -> BoolArray:
+        """Add the other moves of the same steps. They differ in the idle messages that the scheduler delivers first."""
+        is_new_step = (np.diff(self.sources, prepend=-1) != 0) | (np.diff(self.labels, prepend=0) != 0)
+        step = np.cumsum(is_new_step)
+        is_meant = np.zeros(step.size + 1, np.bool_)
+        is_meant[step[mask]] = True
+        return np.asarray(is_meant[step])
+
 
 class _Game:
     """The steps of a part of the graph without faults, by who chooses them. A ``goal`` is a mask of labels."""
@@ -97,14 +105,14 @@ class _Game:
         """Return the states from which the scheduler can force a step of the goal, without leaving ``region``."""
         scheduled = self._scheduled.where(region[self._scheduled.sources])
         drawn = self._drawn.where(region[self._drawn.sources])
-        stays = region[drawn.targets]
+        stays = drawn.with_variants(region[drawn.targets])
         is_confined = drawn.origins(stays) & ~drawn.origins(~stays)
         evasions = drawn.where(is_confined[drawn.sources] & ~goal[drawn.labels])
 
         won = scheduled.origins(goal[scheduled.labels] & region[scheduled.targets])
         while True:
             check_deadlines()
-            is_cornered = is_confined & ~evasions.origins(~won[evasions.targets])
+            is_cornered = is_confined & ~evasions.origins(~evasions.with_variants(won[evasions.targets]))
             more = won | is_cornered | scheduled.origins(won[scheduled.targets])
             if np.array_equal(more, won):
                 return won

@@ -108,7 +108,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
     details = ["from disk"] if exploration.search.on_disk else []
     if exploration.system.ignored:
-        details.append("without obsolete messages")
+        details.append("skipping ignored messages")
     persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:
         details.append(f"resumed at {plural(persistent.resumed, 'state')}")

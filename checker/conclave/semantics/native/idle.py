@@ -4,7 +4,6 @@ from collections.abc import Sequence
 
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT, clock_of
-from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.kernels import structs
@@ -67,7 +66,7 @@ def _role(system: TransitionSystem, block: LabelBlock) -> int:
         return links.index(block.queue)
     if rule.timing is Timing.TICK or clock.stalled_by(rule) is not None:
         return structs.WAITS_FOR_LINKS
-    return structs.BY_CHANCE if rule.method in tying_timeouts(system.model.rules) else structs.INDEPENDENT
+    return structs.INDEPENDENT
 
 
 def _table_of(module: ModuleBuilder, name: str, functions: Sequence[str]) -> str:

@@ -22,7 +22,6 @@ from conclave.semantics.native.kernels.kernel_language import Word, export, kern
 from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, trailing_zeros
 from conclave.semantics.native.kernels.structs import (
     AT_HORIZON,
-    BY_CHANCE,
     LENGTH_SHIFT,
     WAITS_FOR_LINKS,
     Expansion,
@@ -137,9 +136,6 @@ def add_variants(work: Expansion, role: int) -> bool:
         for place in range(work.idle[link]):
             if has_effect >> Word(place) & 1 == 0:
                 continue
-            # The scheduler chooses the variant, which ``checking/verdicts/forced_ties.py`` would leave to chance.
-            if role == BY_CHANCE:
-                return False
             for k in range(first, end):
                 if not add_successor(work, work.out + size * k, work.labels[first]):
                     return False

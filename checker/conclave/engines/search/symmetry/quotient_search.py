@@ -32,7 +32,8 @@ _BY_RULE = 3
 class QuotientSearch(Search):
     """Presents ``quotient``, the search of representatives, as a search of all states.
 
-    Only ``fresh`` counts representatives, since it depends on the search order anyway.
+    ``fresh`` counts representatives, since it depends on the search order anyway. So do all figures of a search that
+    skips ignored messages: they are not those of the model, and to weigh them would take a quarter of the time.
     """
 
     def __init__(
@@ -51,6 +52,7 @@ class QuotientSearch(Search):
 
         self.runs = ConcreteRuns(symmetry, quotient, initial)
         self._paths: dict[tuple[int, int], tuple[NDArray[np.uint64], NDArray[np.uint32]]] = {}
+        self._weighs = not prover.system.ignored
         self._rules = quotient.control.rules
         self._statistics = np.zeros((SHARDS, _BY_RULE + 2 * (self._rules + 1)), np.int64)
         """By shard, the counts of ``weigh_orbits``."""
@@ -71,14 +73,15 @@ class QuotientSearch(Search):
 
     def advance(self, seconds: float) -> SearchStatus:
         status = self.quotient.advance(seconds)
-        if not self.is_resizing:
+        if self._weighs and not self.is_resizing:
             self._weigh()
         return status
 
     @property
     def costs_more_than_it_saves(self) -> bool:
         """Whether canonicalization has taken longer than an unreduced search would to get this far."""
-        return self.symmetry.fields.tried > FREE_PERMUTATIONS + PERMUTATIONS_PER_TRANSITION * self.transitions
+        unreduced = self.transitions if self._weighs else self.transitions * self.symmetry.group.size
+        return self.symmetry.fields.tried > FREE_PERMUTATIONS + PERMUTATIONS_PER_TRANSITION * unreduced
 
     def replace_code(self, step: int, check: int) -> None:
         self.symmetry.fields.step = step
@@ -128,11 +131,11 @@ class QuotientSearch(Search):
 
     @property
     def states(self) -> int:
-        return int(self._state_counts.sum())
+        return int(self._state_counts.sum()) if self._weighs else self.quotient.states
 
     @property
     def frontier(self) -> int:
-        return self.states - int(self._statistics[:, _EXPANDED].sum())
+        return self.states - int(self._statistics[:, _EXPANDED].sum()) if self._weighs else self.quotient.frontier
 
     @property
     def transitions(self) -> int:
@@ -144,19 +147,19 @@ class QuotientSearch(Search):
 
     @property
     def quiescent_states(self) -> int:
-        return int(self._statistics[:, _QUIESCENT].sum())
+        return int(self._statistics[:, _QUIESCENT].sum()) if self._weighs else self.quotient.quiescent_states
 
     @property
     def terminal_states(self) -> int:
-        return int(self._statistics[:, _TERMINAL].sum())
+        return int(self._statistics[:, _TERMINAL].sum()) if self._weighs else self.quotient.terminal_states
 
     @property
     def taken(self) -> NDArray[np.int64]:
-        return self._by_rule(0)
+        return self._by_rule(0) if self._weighs else self.quotient.taken
 
     @property
     def enabled(self) -> NDArray[np.int64]:
-        return self._by_rule(1)
+        return self._by_rule(1) if self._weighs else self.quotient.enabled
 
     @property
     def fresh(self) -> NDArray[np.int64]:

@@ -269,9 +269,8 @@ class Graph(Struct):
 
 # The role of a step beside idle messages. That of a step that receives is the index of its link.
 INDEPENDENT = -1
-BY_CHANCE = -2
-WAITS_FOR_LINKS = -3
-AT_HORIZON = -4
+WAITS_FOR_LINKS = -2
+AT_HORIZON = -3
 
 LENGTH_SHIFT = 56
 """The survey of a link has its length from this bit on, and below it a bit for each message that is not idle."""
