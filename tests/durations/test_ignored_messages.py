@@ -290,3 +290,11 @@ def test_a_loop_is_fair_if_each_message_is_dropped_before_it_is_due() -> None:
     reduced = ExplorerEngine().check_compiled(request, reduced_system(explore(request).system))
     assert drops_messages(reduced)
     assert reduced.verdict("termination").outcome is plain.verdict("termination").outcome is Outcome.VIOLATED
+
+
+@pytest.mark.full
+def test_raft_with_five_nodes_has_the_states_of_an_independent_count() -> None:
+    """The figure is from a separate program, whose rules, timers and conditions were written out for this model."""
+    run = check("raft-timed", n=5, properties="no model error", threads=1, bounded=True)
+    assert drops_messages(run)
+    assert run.figures.representatives == 343_776

@@ -76,7 +76,7 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
     if args.memory:
         memory = parse_memory(args.memory)
     properties = tuple(args.property) or violated_by_mistake(model)
-    shared = SuiteOptions(memory, properties, cluster=cluster, tries_rivals=args.engine in (None, AUTO))
+    shared = SuiteOptions(memory, properties, cluster=cluster, is_like_run=args.engine in (None, AUTO))
 
     load_kernels(quiet=args.json)
     with ProgressCounter(len(configurations)) as counter:

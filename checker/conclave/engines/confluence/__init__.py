@@ -13,4 +13,6 @@ variables of ``variables.py``, within the invariant of ``invariant.py``. ``timin
 
 ``reduction.py`` is the entry point. It returns the ``Reduction`` of a ``TransitionSystem``, which
 ``semantics/native/eager.py`` compiles.
+
+``ignored_messages.py`` is a smaller proof on the same diagrams. The explorer uses it for models with durations.
 """

@@ -101,7 +101,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
         configuration.engine,
         options.properties,
         options.engines,
-        options.tries_rivals,
+        options.is_like_run,
     )
     return _directory() / hashlib.sha256(f"{_checker_id()} {_digest(files)} {inputs!r}".encode()).hexdigest()[:32]
 

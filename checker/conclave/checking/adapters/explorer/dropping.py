@@ -1,4 +1,4 @@
-"""Starts a long search again without obsolete messages (``engines/confluence/ignored_messages.py``)."""
+"""Starts a long search again without the messages that are ignored; see ``engines/confluence/ignored_messages.py``."""
 
 from collections.abc import Callable
 from contextlib import suppress
@@ -32,9 +32,9 @@ from conclave.specs.operation import stability
 _PRESERVED = (termination, recovery, stability, none_starves)
 """Their formulas name steps, but a run that violates one does so with fewer slow links, too."""
 
-_LONG_SEARCH = 2_000_000
-"""Transitions between stored states. If it is lower, small checks pay for the proof and for new machine code, and name
-a horizon that they may not reach. If it is higher, the rows with five nodes of ``benchmarks.timed`` start late."""
+_LONG_SEARCH = 12_000_000
+"""Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine
+code, and name a horizon that they may not reach. If it is higher, the rows of ``benchmarks.five_nodes`` start late."""
 
 _MANY_LINKS = 7
 """With three nodes, too few idle messages wait at once: the slower steps cost more than the saved states."""
@@ -69,7 +69,8 @@ class DroppingCheck:
     def _restart_if_long(self, exploration: Exploration) -> None:
         budget = self._request.budget
         search = exploration.search
-        is_long = budget.drops_messages or search.all_in_memory.transitions >= threshold(_LONG_SEARCH, low=0)
+        work = search.all_in_memory.transitions * exploration.native.words
+        is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
         if self._has_tried or not is_long or search.is_resizing:
             return
 

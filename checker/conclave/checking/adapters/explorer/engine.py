@@ -165,7 +165,8 @@ class ExplorerEngine(Engine):
 def _may_drop_messages(request: Request) -> bool:
     """The other options ask about all states, or store them."""
     has_clock = clock_of(request.model) is not None
-    return request.may_drop_messages and has_clock and request.options.keys() <= {NO_SYMMETRY.name}
+    given = {name for name, value in request.options.items() if value}
+    return request.may_drop_messages and has_clock and given <= {NO_SYMMETRY.name}
 
 
 def _explore(
