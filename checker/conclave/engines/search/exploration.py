@@ -439,7 +439,6 @@ class _Monitor:
         if search.transitions >= _MIN_TRANSITIONS:
             progress = replace(progress, concurrency=self._concurrency())
         request.budget.explorer = progress
-        search.expect(self._forecast.states)
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)

@@ -92,9 +92,6 @@ class Search(ABC):
     def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds`` and return the status."""
 
-    def expect(self, states: float) -> None:  # noqa: B027
-        """Receive a forecast of the final number of states. It affects no result."""
-
     @abstractmethod
     def replace_code(self, step: int, check: int) -> None:
         """Switch to equivalent step and check functions. This is allowed at any time."""

@@ -16,7 +16,6 @@ from conclave.engines.search.memory.state_graph import build_graph, evaluate, ha
 from conclave.engines.search.search import SearchStatus
 from conclave.models.lamport import Lamport
 from conclave.models.paxos import Paxos
-from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.request import Request
 from tests.engines.search.memory.components import Components, components
 from tests.engines.search.memory.machines import chang_roberts, table_machine
@@ -83,7 +82,7 @@ def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, thre
     demand_same_graph(search)
 
 
-def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_edge_is_skipped_while_the_log_lasts(monkeypatch: pytest.MonkeyPatch) -> None:
     def is_ended(one: Components) -> bool:
         search = noting(one.machine, footprints=one.footprints)
         if search.status is not SearchStatus.DONE:
@@ -93,7 +92,7 @@ def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
         return has_no_log
 
     monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
-    assert any(map_examples(is_ended, components(False), seeds=range(20)))
+    assert not any(map_examples(is_ended, components(False), seeds=range(20)))
 
 
 @pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)
@@ -104,10 +103,9 @@ def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> N
     demand_same_graph(search)
 
 
-def test_sleep_sets_replace_a_log_that_will_overflow(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_sleep_sets_replace_a_log_that_is_full(monkeypatch: pytest.MonkeyPatch) -> None:
     logged = explore(Request(Paxos(n=3)), for_graph=True)
-    monkeypatch.setattr(Forecast, "states", 1e12)
-    monkeypatch.setattr(memory_search, "_MAX_EXTRAPOLATION", 10**9)
+    monkeypatch.setattr(shard, "MAX_LOG_BYTES", 1 << 12)
     monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-4)
     skipping = explore(Request(Paxos(n=3)), for_graph=True)
 

@@ -77,9 +77,6 @@ WASTE = 2
 SLEEP_SETS_AFTER = 2_000
 """Transitions after which it pays to compute sleep sets."""
 
-_MAX_EXTRAPOLATION = 64
-"""A forecast that the log will overflow is believed once the search has filled one part in this many."""
-
 _STATUS_BY_REASON = {
     structs.FINISHED: SearchStatus.DONE,
     structs.FAILED: SearchStatus.MODEL_ERROR,
@@ -152,7 +149,7 @@ class MemorySearch(Search):
     # Progress
 
     def log_transitions(self) -> None:
-        """Log transitions until an edge is skipped or memory runs low. Call this before ``advance``."""
+        """Log transitions until the log is full or memory runs low. Call this before ``advance``."""
         assert self.transitions == 0
         if free_address_space() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
@@ -164,13 +161,6 @@ class MemorySearch(Search):
         self.log = None
         if log is not None:
             log.close()
-
-    def expect(self, states: float) -> None:
-        """Give up a log that will overflow, if sleep sets are waiting to take its place."""
-        if self.log is None or self._footprints is None or self.transitions <= self.log.capacity // _MAX_EXTRAPOLATION:
-            return
-        if states * self.transitions > self.log.capacity * (self.states - self.frontier):
-            self.drop_log()
 
     def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds``, without holding the GIL, and return the status."""

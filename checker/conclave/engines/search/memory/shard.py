@@ -146,7 +146,6 @@ class EdgeLog:
     def __init__(self, shards: Sequence[Shard], memory: int) -> None:
         self._shards = shards
         capacity = min(MAX_LOG_BYTES, memory // LOG_DIVISOR) // _LOG_ENTRY_BYTES // len(shards)
-        self.capacity = capacity * len(shards)
         self._arrays = [(reserve(capacity, np.uint64), reserve(capacity, np.uint32)) for _ in shards]
         for shard, (log, ends) in zip(shards, self._arrays, strict=True):
             shard.fields.set(log=log, log_ends=ends, log_capacity=capacity)
