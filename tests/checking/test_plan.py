@@ -114,6 +114,12 @@ def test_links_start_with_room_for_a_stall(period, stall):
     assert [entry.sizes for entry in log if entry.question == "as given"] == [{"net": 16}]
 
 
+def test_the_first_search_also_rules_out_starved_timeouts():
+    with recording() as log:
+        assert run_engine(Request(define(BEATS.format(period=1))["Beats"]())).holds
+    assert len(log) == 1
+
+
 def test_a_sample_goes_on_after_a_link_has_overflowed():
     model = define(
         BEATS.replace("timeout(after={period})", "rule") + "\n    @invariant\n    def claim(self): return True"

@@ -26,5 +26,5 @@ def test_a_search_that_lacks_memory_marks_the_result():
     explored = check(Renews, properties="recovery", engine="explorer", bounded=True)
     proved = replace(explored, verdicts=(replace(explored.verdict("recovery"), engine="bdd"),))
     request = Request(explored.model, "renews")
-    assert not with_second_opinion(request, proved, lambda _: explored).lacked_resources
+    assert not with_second_opinion(request, proved, lambda *_: explored).lacked_resources
     assert with_second_opinion(request, proved, run_out_of_memory).lacked_resources

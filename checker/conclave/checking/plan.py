@@ -22,7 +22,7 @@ from conclave.checking.questions import asks_about_rivals, further_questions
 from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
-from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.expansion import fairness_for_starvation, is_timed
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
@@ -101,10 +101,12 @@ def _as_given(check: Check) -> Run:
         if request.on_progress is not None:
             request.on_progress(progress)
 
-    watched = replace(request, on_progress=watch) if _may_weaken(check) else request
+    watched = replace(request, on_partial_result=keep, asks_about_starvation=_starves_as_given(request))
+    if _may_weaken(check):
+        watched = replace(watched, on_progress=watch)
     try:
         with time_limit(request.deadline):
-            result = check.ask(replace(watched, on_partial_result=keep), check.engine)
+            result = check.ask(watched, check.engine)
             result = with_skipped_properties(request, check.engine, result)
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, check.engine, stop_with_remedy(problem.cause, problem), partial_results)
@@ -114,6 +116,12 @@ def _as_given(check: Check) -> Run:
     check.weaker.pause()
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     return Checker.of(result.model).explain_growth(result)
+
+
+def _starves_as_given(request: Request) -> bool:
+    """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
+    model = request.model
+    return is_timed(model) and not further_questions(model, request.is_bounded) and not fairness_for_starvation(model)
 
 
 def _second_opinion(check: Check) -> Run:
@@ -132,8 +140,8 @@ def _start_beyond_horizon(check: Check, of_states: Run) -> None:
     revision.start_counted_search(check.request, of_states, check.background)
 
 
-def _has_open_budget(check: Check) -> bool:
-    return bool(further_questions(check.request.model, check.request.is_bounded))
+def _has_timeouts(check: Check) -> bool:
+    return is_timed(check.request.model)
 
 
 def _more_early_timeouts(check: Check) -> Run:
@@ -184,10 +192,10 @@ PLAN = (
     Question("second opinion", lambda check: check.engine != EXPLORER, _second_opinion),
     # Does a property that holds up to the horizon fail behind it?
     Question(_BEYOND, _has_bounds_to_pass, _beyond_horizon, _start_beyond_horizon),
-    # Does one that holds with one early timeout hold with any number, or else with three or two?
-    Question("more early timeouts", _has_open_budget, _more_early_timeouts, _start_any_timing),
+    # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?
+    Question("more early timeouts", _has_timeouts, _more_early_timeouts, _start_any_timing),
     # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
-    Question("starved timeouts", lambda check: is_timed(check.request.model), _starved_timeouts),
+    Question("starved timeouts", _has_timeouts, _starved_timeouts),
     # Do the invariants of a synchronous model hold if several nodes become candidates at once?
     Question("competing candidates", _may_have_rivals, _competing_candidates),
     # If time or memory has run out, what is the answer with fewer nodes or faults?

@@ -122,7 +122,7 @@ GROWING = """
     [
         ("Var(int)", "self.stock += 25_000"),
         ("Var(int)", "self.stock -= 25_000"),
-        ("Fifo(bool)", "for _ in range(13): self.stock.append(True)"),
+        ("Fifo(bool)", "for _ in range(17): self.stock.append(True)"),
     ],
 )
 def test_walks_count_only_if_they_had_the_room_that_the_search_has_found(tmp_path, declaration, statement):

@@ -85,8 +85,9 @@ class CountedFirst:
 
         spread = bound + 1  # a message may name the term after the last
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
+        question = replace(quiet, budget=Budget(has_many_states=True), asks_about_starvation=False)
         with suppress(ModelMistake, _Unsuitable), asking("with counters"):
-            found = self._search(replace(quiet, model=copy.with_spread(spread), budget=Budget(has_many_states=True)))
+            found = self._search(replace(question, model=copy.with_spread(spread)))
             if _stands_for_model(found):
                 note = f"checked with {copy.blank.names} as a Counter, in place of its bound"
                 model = _with_capacities_of(found.model, request.model)

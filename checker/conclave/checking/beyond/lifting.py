@@ -29,6 +29,8 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""
 _EXTRA_CAPACITY = 32
+_USUAL_CAPACITY = 16
+"""Smaller ones count as this. Walks that began before the search has found the sizes then need not be repeated."""
 _EXTRA_VALUES = 32
 """What a range gains if the model enumerates it."""
 
@@ -43,7 +45,8 @@ def lift(model: Model, ranges: Mapping[str, int]) -> Model | None:
 def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: int) -> Model | None:
     """Like ``lift``, with ``room`` more values for each number."""
     sizes = open_sizes(model)
-    capacities = {size.name: value + extra_capacity for size, value in sizes.items() if size.keyword}
+    least = _USUAL_CAPACITY if extra_capacity == _EXTRA_CAPACITY else 0
+    capacities = {size.name: max(value, least) + extra_capacity for size, value in sizes.items() if size.keyword}
     ints = {size.name: value + room for size, value in sizes.items() if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)}
     with suppress(ConclaveError):
         return resized(model, {**capacities, **ints, **ranges, LIFTED: room})

@@ -1,7 +1,6 @@
 """Names the timing that each *holds* of a model with timeouts assumes."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.language.classes.bound_rules import Expiry
@@ -33,7 +32,7 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
         if _rests_on_timing(verdict):
             yield from timing_assumptions(model, covered.get(verdict.property, budget), verdict.property in linear)
 
-    return replace(result, notes=(*result.notes, *notes_on_first_budget(result))).with_assumptions(assumptions_of)
+    return result.with_assumptions(assumptions_of)
 
 
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:

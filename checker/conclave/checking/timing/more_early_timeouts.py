@@ -15,6 +15,7 @@ from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.beyond.sample import Sample
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
+from conclave.checking.timing.assumptions import notes_on_first_budget
 from conclave.checking.verdicts.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
@@ -37,10 +38,11 @@ def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Bac
     names = _holding_properties(request, of_states)
     if _has_few_states(of_states):
         names += [prop.name for prop, _ in request.selection.temporal]
-    if not names or not _may_fit(of_states, FIRST_BUDGET + 1):
+    questions = further_questions(request.model, request.is_bounded)
+    if not questions or not names or not _may_fit(of_states, FIRST_BUDGET + 1):
         return
 
-    model = with_sizes_of(of_states.model, further_questions(request.model)[0].model)
+    model = with_sizes_of(of_states.model, questions[0].model)
     background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), ask)
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.checking.beyond.look import start_compiled_runs
@@ -52,6 +54,10 @@ def check_more_early_timeouts(
     request: Request, result: Run, ask: Ask, background: Background
 ) -> tuple[Run, dict[str, int]]:
     """Return the revised result, and for each property that it has checked again the budget that is covered."""
+    result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
+    if not further_questions(request.model, request.is_bounded):
+        return result, {}
+
     search = _Search(request, result, ask, background)
     stop = None
     try:

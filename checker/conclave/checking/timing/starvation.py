@@ -64,7 +64,9 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         budget = max(budgets.values())
         question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
-        if same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
+        if result.starvation is not None:
+            found = _look_beyond(question, result.starvation, is_brief=False)
+        elif same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
             found = _look_beyond(
                 question, same[0], is_brief=budget == own and same[0].property in result.holding_with_counters
             )
@@ -79,6 +81,14 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         return result
     result = replace(result, is_cut_short=result.is_cut_short or found is None or found.lacked_resources)
     return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
+
+
+def is_worth_asking_in_passing(request: Request, result: Run) -> bool:
+    """Return whether the explorer should look for a starved timeout while it has the states of ``result``."""
+    figures = result.figures
+    is_small = figures is not None and figures.complete and (figures.representatives or figures.states) <= _MAX_STATES
+    is_needed = any(map(_is_about_all_runs, result.verdicts)) and not _proofs_against_starvation(request, result)
+    return is_small and is_needed and not result.interrupted and not result.lacked_resources
 
 
 def search_starvation(request: Request, ask: Ask) -> Verdict | None:
@@ -97,7 +107,7 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
 
 
 def _look_beyond(request: Request, proof: Verdict, is_brief: bool) -> Verdict:
-    """Up to the horizon, the proof of another property has the answer already."""
+    """Up to the horizon, an earlier verdict has the answer already."""
     name = NO_STARVED_TIMEOUT.name
     known = Run(request.model, request.name, {}, (replace(proof, property=name),))
     return revise_beyond_horizon(follow_up(request, request.model, [name]), known, is_brief=is_brief).verdict(name)

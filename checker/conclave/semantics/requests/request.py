@@ -95,6 +95,8 @@ class Request:
     """The depth of the state space, if an exhaustive search has determined it."""
     finds_sizes: bool = True
     """Whether to enlarge an open size and retry after an overflow, rather than report a model error."""
+    asks_about_starvation: bool = False
+    """Whether the explorer is to add ``Run.starvation``, which saves the plan a second search of the same states."""
     is_endless: bool = False
     """Whether no size suffices. An overflow then ends one random run, and not the whole sample."""
     max_states: int | None = None

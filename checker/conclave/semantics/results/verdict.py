@@ -472,6 +472,8 @@ class Run:
     """The properties whose verdicts have been tested beyond the horizon already."""
     holding_with_counters: Mapping[str, Verdict] = field(default_factory=dict)
     """Those of them that hold if the bounded numbers are counters, each with that verdict."""
+    starvation: Verdict | None = None
+    """The verdict on ``NO_STARVED_TIMEOUT`` up to the horizon, if the search has it in passing."""
     counted: Run | None = None
     """A complete search with such counters, which the engine passes on to the look beyond the horizon."""
     is_cut_short: bool = False

@@ -239,7 +239,22 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         get_chances = _probability_query(request) if chances else None
         result = analyze_graph(exploration, result, bounds, get_chances)
 
+    if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
+        result = _with_starvation(exploration, result)
     return mark_if_trivial(exploration, result)
+
+
+def _with_starvation(exploration: Exploration, result: Run) -> Run:
+    from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
+    from conclave.checking.timing.starvation import is_unfinished, is_worth_asking_in_passing
+    from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+
+    if not is_worth_asking_in_passing(exploration.request, result):
+        return result
+    question = replace(exploration.request, properties=[NO_STARVED_TIMEOUT.name])
+    found = analyze_graph(replace(exploration, request=question), result, bounds=False, get_chances=None)
+    verdict = found.verdict(NO_STARVED_TIMEOUT.name)
+    return replace(result, starvation=None if is_unfinished(verdict) else verdict, interrupted=found.interrupted)
 
 
 def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
