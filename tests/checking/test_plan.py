@@ -30,6 +30,11 @@ def timed_election(seed, timeout, **given):
     return define(source.format(**blanks))["Generated"](n=2, crashes=seed // 2 % 2)
 
 
+def subject_of(entry):
+    """Walks are led by their properties, and a copy without faults has other rules. No other purpose counts."""
+    return entry.question if entry.engine == "walks" or entry.question == "a loop without faults" else ""
+
+
 def outcomes(result):
     return {verdict.property: verdict.outcome for verdict in result.verdicts}
 
@@ -55,8 +60,8 @@ def test_nothing_is_asked_or_compiled_twice(seed, monkeypatch):
     with recording() as log:
         run_engine(Request(timed_election(seed, TIMEOUTS[seed % 2]), properties=properties, threads=1))
 
-    asked = Counter(repr((entry.question, entry.engine, entry.parameters, entry.sizes)) for entry in log)
-    assert len(asked) > 1 or seed > 1
+    asked = Counter(repr((subject_of(entry), entry.engine, entry.parameters, entry.sizes)) for entry in log)
+    assert len(asked) > 1 or seed % 2  # with durations, some of these models never reach their bound
     assert {*asked.values()} == {*compiled.values()} == {1}
 
     found = [entry for entry in log if entry.question == "as given"][-1].sizes

@@ -20,7 +20,7 @@ class Renews(Election):
 
 
 def test_a_search_that_lacks_memory_marks_the_result():
-    def run_out_of_memory(request):
+    def run_out_of_memory(*_):
         raise MemoryError
 
     explored = check(Renews, properties="recovery", engine="explorer", bounded=True)

@@ -253,11 +253,15 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
     return replace(result, verdicts=verdicts, notes=tuple(notes), holding_with_counters=counted.holding)
 
 
+def _is_only_doubted(verdict: Verdict) -> bool:
+    """Return whether a suite of 0.8.0 would only warn of this unknown. A loop in the copy has to fail such a suite."""
+    return version_key(verdict.unknown_since) > version_key("0.8.0") and not verdict.beyond
+
+
 def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
     refutation = counted.counterexamples.get(verdict.property)
     has_loop = refutation is not None and refutation.loop_start is not None
-    is_only_doubted = version_key(verdict.unknown_since) > version_key("0.8.0") and not verdict.beyond
-    if (verdict.outcome is Outcome.HOLDS or is_only_doubted) and counted.is_exact and has_loop:
+    if (verdict.outcome is Outcome.HOLDS or _is_only_doubted(verdict)) and counted.is_exact and has_loop:
         reason = (
             f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter; "
             "declare that Counter to see the loop, or use --bounded to check the bounded model alone"
