@@ -6,12 +6,15 @@ from random import Random
 
 import pytest
 
+from conclave import check
 from conclave.checking.run_engine import run_engine
+from conclave.engines.liveness.symmetry import quotient_lasso
 from conclave.engines.search.symmetry import step_matching, symmetry_reduction
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run
+from tests.durations.elections.raft import Raft
 from tests.engines.liveness.symmetry.alike_elections import alike_election, coin_election
 from tests.generation.examples import batches
 from tests.random_models import RandomModel
@@ -53,6 +56,13 @@ def test_elections_by_coins(seeds: range) -> None:
     for seed in seeds:
         run = compared(coin_election, seed)
         assert not (run.holds and needs_all_states(run))
+
+
+@pytest.mark.middle
+def test_a_livelock_is_found_in_a_part_of_a_large_component(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(quotient_lasso, "MAX_UNFOLDED_VERTICES", 120_000)
+    run = check(Raft, n=5, most=3, slow_links=0, properties="termination", engine="explorer", bounded=True)
+    assert "termination" in run.violated and not needs_all_states(run)
 
 
 def test_messages_that_name_nodes_need_no_solver(monkeypatch: pytest.MonkeyPatch) -> None:

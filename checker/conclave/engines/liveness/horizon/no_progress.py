@@ -13,7 +13,7 @@ s3 is no candidate, since the very next attempt might succeed. s2 is a candidate
 two. The caller continues beyond the horizon to find out whether the algorithm merely needs wider bounds.
 """
 
-from functools import cached_property, reduce
+from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -26,6 +26,7 @@ from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.obligations import ProgressObligation
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.formulas.formula import FALSE, Formula, Or, StepAtom
+from conclave.language.formulas.negation_normal_form import balanced_tree
 
 
 class AttemptMasks(NamedTuple):
@@ -42,7 +43,7 @@ class NoProgressCandidates:
     def __init__(self, runs: RunGraph, valuation: Valuation, obligation: ProgressObligation, all_steps: bool) -> None:
         assert runs.sink is not None
         for alternatives in ((obligation.start,), obligation.met, obligation.goals):
-            runs.require_symmetric(reduce(Or, alternatives, FALSE))
+            runs.require_symmetric(balanced_tree(Or, [FALSE, *alternatives]))
         self._runs = runs
         self._valuation = valuation
         self._obligation = obligation

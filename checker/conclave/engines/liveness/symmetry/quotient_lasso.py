@@ -5,12 +5,13 @@ permutation, so it is a loop of the model itself.
 """
 
 from collections.abc import Iterator, Sequence
+from random import Random
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.lazy_dataclass import dataclass
-from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from
+from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from, region_of
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
 from conclave.engines.liveness.graph.shortest_paths import PathTree
@@ -30,6 +31,8 @@ from conclave.engines.search.symmetry.quotient_search import QuotientSearch
 from conclave.language.formulas.formula import TRUE
 
 MAX_UNFOLDED_VERTICES = 2_000_000
+
+_WALK_LENGTHS = (1000, 4000, 16_000)
 
 MAX_LOOPS_TRIED = 6
 """SCCs are unfolded, smallest first, until this many loops are found."""
@@ -154,12 +157,32 @@ def lift_lasso(
             candidates.append(_Candidate(int(depth[members[0]]) - is_copy, int(members[0])))
         elif sum(bool(candidate.loop) for candidate in candidates) >= MAX_LOOPS_TRIED:
             break
-        elif unfolded := unfold(threads, scc):
+        elif unfolded := unfold(threads, scc) or _unfold_part(threads, scc, depth):
             candidates += _find_candidates(unfolded, depth)
 
     if not candidates:
         raise NeedsFullGraph
     return _concretize(search, runs, threads, tree, min(candidates, key=lambda candidate: candidate.length), avoided)
+
+
+def _unfold_part(threads: ThreadAnalysis, scc: AnnotatedScc, depth: Int64Array) -> UnfoldedScc | None:
+    """Unfold a fair part of a large SCC. A random walk tends to be fair, so the states that it visits contain one."""
+    arena = threads.arena
+    is_member = np.zeros(arena.vertices, np.bool_)
+    is_member[scc.members] = True
+    is_visited = np.zeros_like(is_member)
+    vertex = scc.members[np.argmin(depth[scc.members])]
+    random = Random(0)
+
+    for length in _WALK_LENGTHS:
+        for _ in range(length):
+            is_visited[vertex] = True
+            targets = arena.targets[arena.offsets[vertex] : arena.offsets[vertex + 1]]
+            vertex = random.choice(targets[is_member[targets]].tolist())
+        for part in threads.fair_sccs(region_of(is_visited), np.flatnonzero(is_visited)).annotations:
+            if part is not None:
+                return unfold(threads, part)
+    return None
 
 
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Candidate]:
@@ -206,8 +229,8 @@ def _concretize(
             group = -1 if label == 0 else int(groups[label - 1])
             successors, options = search.runs.successors(states[-1])
             is_allowed = (threads.arena.fairness.group_of_label == group) & ~avoided
-            of_group = np.flatnonzero(is_allowed[: runs.labels.steps])
-            fits = (successors == target).all(axis=1) & np.isin(options, [*map(runs.labels.original, of_group)])
+            of_group = [runs.labels.original(k) for k in np.flatnonzero(is_allowed[: runs.labels.steps]).tolist()]
+            fits = (successors == target).all(axis=1) & np.isin(options, of_group)
             if not fits.any():  # the eager steps of a reduced search need not be symmetric
                 raise NeedsFullGraph
             index = int(np.argmax(fits))
