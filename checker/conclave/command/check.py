@@ -21,8 +21,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_cluster
 from conclave.command.progress import ProgressCounter
-from conclave.command.since_last import PreviousCheck, summarize
-from conclave.command.watch import add_watch
+from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_suites
 from conclave.semantics.results.engine_names import EXPLORER
 

@@ -23,9 +23,8 @@ from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
-from conclave.command.since_last import PreviousCheck, summarize
+from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.terminal import labeled
-from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl

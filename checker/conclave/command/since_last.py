@@ -1,5 +1,6 @@
 """Reports, for ``--watch``, which verdicts and state counts have changed since the previous check."""
 
+import argparse
 import json
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,6 +19,11 @@ Summary = dict[str, list[str]]
 """The outcome of each property, then the length of its trace if it has one. ``STATES_KEY`` has the count of states."""
 Summaries = dict[str, Summary]
 """By configuration."""
+
+
+def add_watch(command: argparse.ArgumentParser) -> None:
+    command.add_argument("--watch", action="store_true", help="check again whenever a file is saved, until Ctrl-C")
+    command.add_argument(LAST_OPTION, help=argparse.SUPPRESS)
 
 
 def summarize(result: Run) -> Summary:

@@ -24,11 +24,6 @@ _INCOMPATIBLE = ("json", "record", "disk", "checkpoint")
 _Snapshot = dict[Path, tuple[int, int]]
 
 
-def add_watch(command: argparse.ArgumentParser) -> None:
-    command.add_argument("--watch", action="store_true", help="check again whenever a file is saved, until Ctrl-C")
-    command.add_argument(LAST_OPTION, help=argparse.SUPPRESS)
-
-
 def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
     """Rerun the command on every change. Return the exit status of the last one that finished."""
     for option in _INCOMPATIBLE:

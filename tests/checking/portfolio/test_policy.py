@@ -3,6 +3,8 @@
 import math
 from itertools import count
 
+import pytest
+
 from benchmarks.policy import row_of
 from benchmarks.recording import load
 from conclave.base.scheduler import Scheduler
@@ -41,3 +43,28 @@ def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
     seconds = {task.name: task.seconds for task in race.tasks()}
     assert min(seconds["bdd"], seconds["por"]) >= 30
     assert seconds["explorer"] + seconds["simulate"] + seconds["bmc"] <= 16
+
+
+def seconds_by_engine(properties, forecast, seconds, concurrency=0.0, has_durations=False):
+    """Who works for how long on two cores, if nobody decides anything."""
+    request = Request(Bully(n=5, crashes=1), properties=properties)
+    race = Race(request.selection.names, entrants_for(request), has_durations=has_durations)
+    scheduler = Scheduler(2, count(0, 0.1).__next__)
+    for _ in range(round(10 * seconds)):
+        race.take_forecast(forecast, race.explorer.seconds, concurrency)
+        scheduler.give_turns(race.tasks())
+    return {task.name: task.seconds for task in (race.explorer, *race.entrants) if task.seconds}
+
+
+@pytest.mark.parametrize("forecast", [1, 2.5, 4, 5.5])
+def test_a_short_search_works_alone_unless_most_steps_commute(forecast):
+    assert seconds_by_engine(["uniqueness"], forecast, forecast, concurrency=0.5).keys() == {"explorer"}
+    assert seconds_by_engine(["uniqueness"], forecast, 0.5, concurrency=0.9).keys() == {"por"}
+
+
+@pytest.mark.parametrize("forecast", [10, 40, 100, 1000, math.inf])
+@pytest.mark.parametrize("properties", [(), ("termination",), ("uniqueness", "recovery")])
+def test_with_durations_the_provers_leave_the_first_minute_to_the_explorer(properties, forecast):
+    seconds = seconds_by_engine(properties, forecast, 60, has_durations=True)
+    assert seconds["explorer"] >= 50
+    assert sum(seconds.get(name, 0) for name in ("bdd", "bmc", "induction", "por")) <= 8

@@ -82,8 +82,8 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
     last_states = range(max(last - _EDGE_SAMPLES, 0), last)
     for number in sorted({*first_states, *last_states}):
         state = exploration.state(number)
-        for outcome in interpreter.outcomes(state):
-            if outcome.step.rule in fair and outcome.state == state and not outcome.sent:  # a message may get lost
+        for outcome in interpreter.outcomes(state, fair):
+            if outcome.state == state and not outcome.sent:  # a message may get lost
                 names.add(outcome.step.rule)
     return [rule.name for rule in rules if rule.name in names]
 

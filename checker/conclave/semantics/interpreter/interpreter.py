@@ -3,7 +3,7 @@
 It favors simplicity over speed. Every other back end is tested against it, and every trace is replayed through it.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from types import FunctionType
 from typing import Any
@@ -97,9 +97,10 @@ class Interpreter:
         steps = None if known is None else known.get(tuple(state))
         return self.steps(state) if steps is None else steps
 
-    def outcomes(self, state: State) -> list[StepOutcome]:
-        """Return the outcome of every enabled step, in the order of ``steps``."""
-        outcomes = (self.perform(state, step) for step in self._live_steps(state))
+    def outcomes(self, state: State, rules: Container[str] | None = None) -> list[StepOutcome]:
+        """Return the outcome of every enabled step, or of those of some rules, in the order of ``steps``."""
+        steps = (step for step in self._live_steps(state) if rules is None or step.rule in rules)
+        outcomes = (self.perform(state, step) for step in steps)
         return [outcome for outcome in outcomes if outcome is not None]
 
     def perform(self, state: State, step: Step) -> StepOutcome | None:

@@ -318,26 +318,32 @@ class Portfolio:
 
     def _reason_to_stop(self) -> Stop | None:
         undecided = self._race.undecided
-        is_late = self._deadline.elapsed > self._patience
         if undecided and self._is_rest_reserved():
             return out_of_time(self._deadline)
         if not self._race.is_searching:
-            return TOO_MANY_STATES if is_late or not self._is_anybody_awaited() else None
+            return TOO_MANY_STATES if self._is_late or not self._is_anybody_awaited() else None
         if self._request.selection.names <= {*self._progress.violated}:
             return None  # the explorer stops by itself once it has the clearest counterexample
         if (self._answers or self._verdicts) and not undecided:
             return ALL_DECIDED
         if self._is_violation_enough():
             return STOPPED_AT_VIOLATION
-        if self._progress.will_fit:
-            return None
+        return TOO_MANY_STATES if self._is_search_in_vain() else None
 
-        # The explorer will prove nothing, but it may still refute a state property.
-        if is_late and (self._has_model_error or undecided <= {NO_MODEL_ERROR.name, *self._temporal}):
-            return TOO_MANY_STATES
-        if any(entrant.is_promising for entrant in self._race.useful):
-            return None
-        return TOO_MANY_STATES if self._answers and undecided == {NO_MODEL_ERROR.name} else None
+    @property
+    def _is_late(self) -> bool:
+        return self._deadline.elapsed > self._patience
+
+    def _is_search_in_vain(self) -> bool:
+        """A search whose states will not fit proves nothing, but it may still refute a state property."""
+        if self._progress.will_fit:
+            return False
+        undecided = self._race.undecided
+        may_refute = not self._has_model_error and not undecided <= {NO_MODEL_ERROR.name, *self._temporal}
+        if self._is_late and not may_refute:
+            return True
+        is_proof_near = any(entrant.is_promising for entrant in self._race.useful)
+        return bool(self._answers) and undecided == {NO_MODEL_ERROR.name} and not is_proof_near
 
     def _is_violation_enough(self) -> bool:
         """Return whether a user who has a counterexample would have to wait long for the other verdicts."""

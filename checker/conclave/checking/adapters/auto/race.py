@@ -50,7 +50,7 @@ _TIMED_SECONDS = 60.0
 _TIMED_OPENING_SECONDS = 2.0
 """Meanwhile, ``simulate`` and ``por`` have this long to show their use. With less, they only compile."""
 _RUNNER_UP_SHARE = 0.5
-"""The share of an engine with a chance. With less, ``every-n`` proves nothing of Raft within a minute."""
+"""The share of an engine with a chance. With less, ``every-n`` has under 16 s of a minute for a proof."""
 _OUTSIDER_SHARE = 1 / 32
 """The share of each other engine. Together they take a tenth of the time."""
 
@@ -98,6 +98,7 @@ class Race:
         self._time_limit = time_limit or math.inf
         self._has_durations = has_durations
         self._has_forecast = False
+        self._is_concurrent = False
         self._is_worth_reducing = False
         self.is_searching = True
         self.undecided = set(requested)
@@ -121,7 +122,8 @@ class Race:
 
         remaining = pace * (wall_seconds - elapsed)
         self._has_forecast |= remaining > 0  # it has none while it compiles
-        least = _QUICK_TRIAL_SECONDS if concurrency >= _HIGH_CONCURRENCY else _SHORT_SECONDS
+        self._is_concurrent = concurrency >= _HIGH_CONCURRENCY
+        least = _QUICK_TRIAL_SECONDS if self._is_concurrent else _SHORT_SECONDS
         self._is_worth_reducing |= remaining > least
 
     @property
@@ -180,8 +182,10 @@ class Race:
         return self.undecided <= entrant.decidable
 
     def _cores_of(self, entrant: Entrant) -> int:
-        """An early trial pauses the search, whose threads would only slow it down."""
-        return _PARALLEL_CORES if self._is_on_trial(entrant) and not self.is_open_to_all else 1
+        """An early trial with better chances than the search pauses it, as its threads would slow the trial down."""
+        is_early_trial = self._is_on_trial(entrant) and not self.is_open_to_all
+        is_favorite = self._is_concurrent or self.outlook is Outlook.HOPELESS
+        return _PARALLEL_CORES if is_early_trial and is_favorite else 1
 
     def _share_of(self, entrant: Entrant) -> float:
         is_proof_enough = entrant.name == EVERY_N and self._can_end_check(entrant)
