@@ -15,8 +15,19 @@ from benchmarks.peers import Conclave
 EXPLORER_ONLY = "--engine explorer"
 UNIQUENESS = "--property uniqueness"
 BMC = "--engine bmc --seconds 60"
+TIMED = "tests/durations/elections"
+CLASSIC_PROPERTIES = ("uniqueness", "termination", "recovery")
 
 TABLES = {
+    "five-nodes": [
+        f"{configuration} crashes=1 --seconds 90"
+        for configuration in (
+            *(f"{TIMED}/{name}.py n=5" for name in ("raft", "bully", "vrrp", "prevote")),
+            f"{TIMED}/prevote.py n=3",
+            *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport")),
+            *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
+        )
+    ],
     "all-properties": [
         "bully n=3 crashes=1 restarts=1",
         "ring n=3 crashes=1",
@@ -90,6 +101,7 @@ def main() -> None:
             print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
         result = {"bmc": ["result"], "large": ["states", "bytes per state"]}.get(table, ["states"])
         result += ["unknown properties"] * table.startswith("por")
+        result += ["of three properties, hold"] * (table == "five-nodes")
         print(page.head("`conclave run`", *result, "time", "processor time", "memory"))
         for command in (entry for entry in TABLES[table] if args.only in entry):
             print(_row(table, command), flush=True)
@@ -109,6 +121,8 @@ def _row(table: str, command: str) -> str:
         if table.startswith("por"):
             verdicts = (v for name, v in report["properties"].items() if name != "no model error")
             result.append(str(sum(verdict["verdict"] == "unknown" for verdict in verdicts)))
+    if table == "five-nodes":
+        result.append(str(sum(report["properties"][name]["verdict"] == "holds" for name in CLASSIC_PROPERTIES)))
     if table == "large":
         result.append("on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"]))
     costs = page.seconds(process.seconds), page.seconds(process.cpu_time), page.megabytes(process.memory)

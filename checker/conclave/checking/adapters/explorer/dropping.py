@@ -34,7 +34,7 @@ _PRESERVED = (termination, recovery, stability, none_starves)
 
 _LONG_SEARCH = 12_000_000
 """Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine
-code, and name a horizon that they may not reach. If it is higher, the rows of ``benchmarks.five_nodes`` start late."""
+code, and name a horizon that they may not reach. If it is higher, ``benchmarks.commands five-nodes`` slows down."""
 
 _MANY_LINKS = 7
 """With three nodes, too few idle messages wait at once: the slower steps cost more than the saved states."""
