@@ -104,10 +104,10 @@ def give_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
         yield Suggestion(f"{text}, too")
     elif beats and waits:
         example = {name: 1 if name in beats else _duration(model, name, 2) for name in names}
-        restart = f"restart_timer(self.{waits[0] if len(waits) == 1 else 'NAME'}, i)"
+        restart = _restart_call(model, waits[0]) if len(waits) == 1 else "restart_timer"
         yield Suggestion(
             f"{text} in small numbers, such as {_describe_durations(example)}, and call {restart} wherever a message "
-            f"resets that timer{_staying_synchronous(model)}"
+            f"resets a timer{_staying_synchronous(model)}"
         )
     elif has_several:
         text += f" in small numbers, in the order of their real lengths{_staying_synchronous(model)}"
@@ -157,8 +157,9 @@ def declare_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
     model = trace.model
     timeouts = {rule.name for rule in declared_timeouts(model)}
     plain = [step for step in _loop(trace) if step.rule.kind is RuleKind.RULE and step.rule.method not in timeouts]
-    sending = [step.rule for step in plain if step.sent and step.changes and step.rule.timing is Timing.LATE]
-    names = sorted({rule.name for rule in sending if is_users(rule)})
+    has_heartbeat = any(is_heartbeat(model, step) for step in _loop(trace) if step.received is None)
+    repeated = [step.rule for step in plain if step.sent or has_heartbeat]
+    names = sorted({rule.name for rule in repeated if is_users(rule) and rule.timing is Timing.LATE})
     if not names or (has_clock(model) and clock_of(model) is None):
         return
 
@@ -166,6 +167,8 @@ def declare_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
         f"in the loop, {join_with_and(names)} can repeat at any moment. If that stands for a timeout, write "
         "@timeout in place of @rule, with its duration as after=, and random=True if that is random"
     )
+    if has_heartbeat:
+        text += ". Call restart_timer wherever a message resets a timer"
     if timeouts or len(names) > 1:  # the order of their durations matters
         yield Suggestion(text)
         return
@@ -178,12 +181,18 @@ def restart_timers(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
         return
     if count_faults(trace).keys() - {"crashes"}:  # the node may have had a reason
         return
-    for step, timer, _ in islice(TimedRun(trace).desertions(), 1):
-        arguments = ", ".join([f"self.{step.rule.method}", *(argument.name for argument in timer.arguments)])
+    for step, _, _ in islice(TimedRun(trace).desertions(), 1):
+        name = step.rule.method
         yield Suggestion(
-            f"nothing restarts {step.rule.method}. Call restart_timer({arguments}) when a node hears from its leader, "
+            f"nothing restarts {name}. Call {_restart_call(trace.model, name)} when a node hears from its leader, "
             "which sends heartbeats from a shorter @timeout(after=...)"
         )
+
+
+def _restart_call(model: Model, name: str) -> str:
+    rule = next(rule for rule in declared_timeouts(model) if rule.name == name)
+    keys = [parameter.name for parameter in rule.parameters if not parameter.is_random]
+    return f"restart_timer({', '.join([f'self.{name}', *keys])})"
 
 
 def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -202,7 +211,9 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
         yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
     elif trace.loop_start == len(trace) and any(step.sent for step in trace) and not misses_majority(trace):
         text = "the nodes wait forever. Add a @timeout(after=...) that starts the election again while a node waits"
-        if timeouts := [rule.name for rule in declared_timeouts(trace.model)]:
+        if clock_of(trace.model) is not None:
+            text += ", and lasts longer than an election"
+        elif timeouts := _without_duration(trace.model):
             text += f", and give {join_with_and(timeouts)} a much shorter after={_staying_synchronous(result.model)}"
         yield Suggestion(text)
 
