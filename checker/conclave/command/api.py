@@ -79,7 +79,6 @@ def check(
     Raise ``UsageError`` for an invalid request, and ``ModelMistake`` for an invalid model.
     """
     from conclave.base.deadline import Deadline
-    from conclave.checking.advice.advise import advise
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
@@ -110,7 +109,12 @@ def check(
     result = with_idle_parameters(run_engine(replace(request, is_single=True), engine))
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
-    return replace(result, notes=(*result.notes, *_notes_on_where(bound), *advise(request, result)))
+    notes = [*result.notes, *_notes_on_where(bound)]
+    if not result.holds:
+        from conclave.checking.advice.advise import advise
+
+        notes += advise(request, result)
+    return replace(result, notes=tuple(notes))
 
 
 def _notes_on_where(model: Model) -> list[str]:
