@@ -101,6 +101,7 @@ def test_automata_do_not_grow_with_the_number_of_nodes(monkeypatch):
         return found
 
     monkeypatch.setattr(decide, "to_buchi", noted)
+    monkeypatch.setattr(decide, "shape_of", lambda formula: None)
     for n in (2, 4):
         sizes.append([])
         check(Raft, n=n, has_leader=True, losses="unlimited", options={"no_symmetry": True}, properties="termination")
