@@ -2,8 +2,8 @@
 
 Start with ``check``. CTL goes to the fixpoints of ``ctl.py``. An LTL formula is split into conjuncts, and for each a
 fair SCC is sought in which a run can violate it: in the graph itself if the conjunct has a common shape, and otherwise
-in the product with a Büchi automaton. Every lasso is validated independently of that search before it is returned. If
-the formula holds, its antecedents are tested for vacuity.
+in the product with a Büchi automaton. The product also gives the lasso of a shape that is not plain. Every lasso is
+validated independently of that search. If the formula holds, its antecedents are tested for vacuity.
 
 This module sees only arrays: a graph, the values of atoms, and fairness groups. ``run_graph.py`` gets them from a
 model.

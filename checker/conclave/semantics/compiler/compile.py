@@ -257,6 +257,9 @@ class Compiler:
         chosen = chosen_element(self.model, self.cells, rule, (types.BagType,))
         if chosen is None or (rule.subject is not None and rule.subject >= chosen.position):
             return None  # the node must keep its index among the arguments
+        values = rule.parameters[chosen.position].type.size
+        if any(len(bag.place.rows[0]) >= values for bag in chosen.collections.values()):
+            return None
 
         trial = Compiler(with_own_warnings(self.model), Terms(), meter=self.cells.meter)
         trial.constants.clear()
