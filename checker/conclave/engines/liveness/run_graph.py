@@ -335,6 +335,9 @@ class RunGraph:
         """Return a counterexample to an LTL formula that only runs into the sink can violate, or None."""
         return self.checker(valuation).counterexample(formula)
 
+    def require_all_states(self) -> None:
+        """A graph of representatives refuses."""
+
     def require_symmetric(self, formula: Formula) -> None:
         """A graph of representatives refuses a formula that tells the nodes apart."""
 
@@ -483,10 +486,7 @@ def check_growing(
         checker = runs.checker(valuation, fair, graph)
         if not any(_may_grow(runs, checker, part, kinds) for part in conjuncts(runs.weaken(formula))):
             continue
-        if runs.exploration.is_reduced:
-            from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
-
-            raise NeedsFullGraph
+        runs.require_all_states()
 
         raising = [_raising(runs, kind) for kind in kinds]
         growth = np.zeros(graph.transitions, np.uint32)

@@ -103,6 +103,9 @@ class QuotientGraph(RunGraph):
         self.formulas.require_invariant(*conditions_on_prefix(formula))
         return super().checker(valuation).counterexample(formula | Always(~IN_SINK))
 
+    def require_all_states(self) -> None:
+        raise NeedsFullGraph
+
     def require_symmetric(self, formula: Formula) -> None:
         self.formulas.require_invariant(formula)
 
