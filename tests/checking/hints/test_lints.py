@@ -58,7 +58,7 @@ class Clairvoyant(Lowest):
 def notes(model: type[Election], **parameters: int | str) -> list[str]:
     """Without those about rules, faults, majorities, timing and claims."""
     all_notes = check(model, n=2, **parameters).notes
-    others = ("never enabled", "can_elect", "assumed: ", "all_but")
+    others = ("never enabled", "can_elect", "assumed: ", "all_but", "restart_timer")
     return [note for note in all_notes if not any(word in note for word in others)]
 
 
