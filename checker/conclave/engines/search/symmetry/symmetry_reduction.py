@@ -1,4 +1,8 @@
-"""Looks for symmetry once a search grows long and, if it finds any, restarts the search on the quotient."""
+"""Looks for symmetry once a search grows long and, if it finds any, restarts the search on the quotient.
+
+Sampled states refute most permutations, and the others need a proof. An attempt has a time limit in proportion to the
+check so far, and is repeated if the search lasts. Each search proves its own symmetries, since its sizes may differ.
+"""
 
 from __future__ import annotations
 
