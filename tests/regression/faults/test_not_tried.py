@@ -234,7 +234,7 @@ class Terms(Election):
     off = ("crashes", "partitions", "broken_links", "cut_links", "wrong_suspicions")
     words = ["faults", "./model.py", *(f"{name}=0" for name in off), "--seconds", "inf"]
     assert main([*words, "--suite", "terms.toml"]) == 0
-    assert "holds up to the horizon; validity only vacuously" in " ".join(capsys.readouterr().out.split())
+    assert "covered up to the horizon: term < 2 vacuous validity" in " ".join(capsys.readouterr().out.split())
 
     suite = Path("terms.toml").read_text()
     assert tomllib.loads(suite)["configuration"][0]["vacuous"] == ["validity"]

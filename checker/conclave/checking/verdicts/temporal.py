@@ -43,6 +43,7 @@ from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import is_timed
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError, replay
@@ -265,7 +266,9 @@ def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula
     goal = reachability_goal(resolve_atoms(runs.exploration.model, formula))
     if goal is None or runs.holds_somewhere(goal, valuation_of(runs, goal)):
         return ""
-    return f"{prop.name} holds only because runs get to the horizon: before it, {describe_true(goal)} in no state"
+    standard = describe_standard_goal(type(runs.exploration.model), prop.name)
+    missing = f"no state has {standard}" if standard else f"{describe_true(goal)} in no state"
+    return f"{prop.name} holds only because runs get to the horizon: before it, {missing}"
 
 
 def _replay_violation(

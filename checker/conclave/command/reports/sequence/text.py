@@ -129,18 +129,27 @@ class _TextDiagram:
         if trace.fault is not None:
             yield printable(f"model error: {trace.fault}")
 
-        in_transit: dict[str, list[int]] = {}
+        if in_transit := list(self._in_transit()):
+            yield "still in transit:"
+            yield from in_transit
+
+        yield from textwrap.wrap(trace.remark, self.width)
+
+    def _in_transit(self) -> Iterator[str]:
+        """Yield one line for a broadcast, and one for a message that was sent again and again."""
+        steps_of: dict[tuple[str, str, str], list[int]] = {}
         for arrow in self.flow.arrows:
             if arrow.outcome is MessageOutcome.UNDERWAY:
                 message = arrow.message
-                ends = " → ".join(short_node_name(self.model, end) for end in (message.source, message.target))
-                in_transit.setdefault(f"{ends}: {format_content(self.model, message)}", []).append(arrow.sent)
-        if in_transit:
-            yield "still in transit:"
-        for text, steps in in_transit.items():
-            yield f"  {text} (sent in {'steps' if steps[1:] else 'step'} {join_with_and(steps)})"
+                source, target = (short_node_name(self.model, end) for end in (message.source, message.target))
+                steps_of.setdefault((source, target, format_content(self.model, message)), []).append(arrow.sent)
 
-        yield from textwrap.wrap(trace.remark, self.width)
+        targets_of: dict[tuple[str, str], list[str]] = {}
+        for (source, target, content), steps in steps_of.items():
+            text = f"{content} (sent in {'steps' if steps[1:] else 'step'} {join_with_and(steps)})"
+            targets_of.setdefault((source, text), []).append(target)
+        for (source, text), targets in targets_of.items():
+            yield f"  {source} → {', '.join(targets)}: {text}"
 
     def _x(self, lane: int) -> int:
         return self.gutter + lane * self.lane_width + self.lane_width // 2
