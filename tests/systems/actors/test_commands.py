@@ -46,7 +46,7 @@ def run(tmp_path, monkeypatch, capsys):
 
 def test_a_counterexample_shows_attributes_and_output_and_the_search_is_silent(run, tmp_path):
     handlers = list(logging.root.handlers)
-    status, text = run("run", *LOSSY, "--property", "uniqueness", "--report", "report.html")
+    status, text = run("run", *LOSSY, "--property", "uniqueness", "--all", "--report", "report.html")
     assert status == 1 and "actor[1].heard: {1} → {0, 1}" in text
     assert text.count("| deciding among") == text.count("deciding among") == 2 and "| DEBUG node 0 decides" in text
     assert logging.root.handlers == handlers and (tmp_path / "report.html").exists()

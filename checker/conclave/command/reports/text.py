@@ -1,4 +1,8 @@
-"""Formats results as text: a trace as numbered steps, and message counts, probabilities and expected values."""
+"""Formats results as text: a trace as numbered steps, and message counts, probabilities and expected values.
+
+``trace_text`` lists the initial values that matter, and then each step with what it sends and changes. Ticks in a row
+share a line, as do the steps that ``folding.py`` has chosen.
+"""
 
 import textwrap
 from collections.abc import Iterator
