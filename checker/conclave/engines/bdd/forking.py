@@ -7,7 +7,7 @@ and then may crash when it frees a manager of its own.
 import gc
 import sys
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import TypeVar
@@ -26,7 +26,7 @@ _lasting: set[Path] = set()
 """The threads that have outlasted an attempt, so that another one would be in vain."""
 
 
-def iterate_apart(name: str, items: Iterator[T], *expected: type[Exception]) -> Generator[T, None, None]:
+def iterate_apart(name: str, items: Iterator[T], *expected: type[Exception]) -> Iterator[T]:
     """Compute items in a worker if possible, else in a thread, since an operation on BDDs cannot be interrupted."""
     if not is_worker() and release_managers():
         return iterate_in_worker(name, items, *expected)
