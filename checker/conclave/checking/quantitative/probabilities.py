@@ -36,6 +36,7 @@ from conclave.engines.probability.mdp import build_mdp
 from conclave.engines.probability.queries import ReachabilityQuery
 from conclave.engines.probability.umb import umb_archive
 from conclave.engines.probability.values import MdpSolver
+from conclave.engines.search.search import NoConcreteRun
 from conclave.language.election import Election
 from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import OR, Atom, Formula, atom
@@ -154,6 +155,8 @@ def almost_sure_notes(runs: RunGraph, violated: Sequence[tuple[TemporalProperty,
     """Say what holds with probability 1, given the properties whose loops repeat random choices."""
     if not isinstance(runs.exploration.model, Election) or all(prop.is_almost_sure for prop, _ in violated):
         return []
+    if runs.exploration.system.ignored:
+        raise NoConcreteRun("without its ignored messages, a graph lacks some choices of the scheduler")
 
     notes = []
     is_agreed = _elects_almost_surely(runs)

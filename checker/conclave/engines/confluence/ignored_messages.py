@@ -13,8 +13,9 @@ This is for FIFO links in a model with durations that never inspects them. Only 
 * *Each reduced run is a run of the model* in which every obsolete message is received as soon as it is at the head.
   ``engines/search/restored_runs.py`` puts these steps back.
 * *Fairness.* A link may never be empty, although all its messages are dropped. So messages share the fairness of the
-  tick, and a graph is used only if each of its cycles has one. Such a cycle is fair to all messages. Other steps are
-  enabled alike in both runs.
+  tick, and a graph is used only if each of its cycles has one. Other steps are enabled alike in both runs, so no fair
+  run is lost. With endless stalls, strong fairness or rival handlers, such a cycle can be unfair to a message. The
+  interpreter then rejects the counterexample, and all states are searched.
 * *The time without a leader* does not count during a stall. That of the reduced run lies within that of the model's
   run, provided that the receiver refuses no message. A condition therefore demands that, too.
 * *The horizon.* A dropped message does not hold back the lowest counter, so the search covers all runs within the

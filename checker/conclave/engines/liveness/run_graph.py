@@ -159,6 +159,8 @@ class RunGraph:
         kinds = counter_types(self.exploration.model)
         if not kinds or self.is_acyclic:
             return {}
+        if exploration.system.ignored:
+            raise NoConcreteRun("the minimum of a counter may rise when an ignored message is skipped")
 
         search = exploration.search.all_in_memory
         max_mask = (1 << len(kinds)) - 1

@@ -23,6 +23,7 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
 from conclave.language.tables import Constants
+from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.semantics.compiler import parts
 from conclave.semantics.compiler.access_log import Mention
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -214,6 +215,9 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
     if name in model.networks:
         return NetworkReference(name)
     if name in places:
+        for network, links in model.networks.items():
+            if name == SLOW_LINKS_LEFT or name in links.timing:
+                evaluator.context.cells.inspected_networks.add(network)
         return places[name]
     if name in model.parameters:
         return evaluator.from_python(model.parameters[name], node)

@@ -284,7 +284,7 @@ class TransitionSystem:
     """The results of ``compile_predicate`` so far, such as the atoms of temporal formulas."""
     terms: Terms = field(default_factory=Terms)
     inspected_networks: set[str] = field(default_factory=set)
-    """Those whose messages a step or any predicate so far counts or looks at."""
+    """Those whose messages or stalls a step or any predicate so far counts or looks at."""
     reduction: Reduction | None = None
     ignored: tuple[IgnoredMessages, ...] = ()
     _variable_cells: tuple[int, ...] = field(default=())

@@ -23,6 +23,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.results.verdict import STOPPED_AT_ERROR, Run, Verdict, VerdictBuilder
+from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import none_starves
 from conclave.semantics.transitions.expr import cells_in
 from conclave.semantics.transitions.system import TransitionSystem
@@ -96,7 +97,7 @@ class DroppingCheck:
             )
             unknown = all_unknown(request, EXPLORER, STOPPED_AT_ERROR)
             return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
-        except NoConcreteRun:  # a run lies beyond the horizon, or a cycle has no tick
+        except (NoConcreteRun, ReplayError):  # a run lies beyond the horizon, a loop is unfair, or the graph is no help
             pass
         return self._check(request, system=replace(self._reduced, ignored=()))
 
