@@ -82,7 +82,7 @@ def exploration_result(exploration: Exploration) -> Run:
     rules = _rule_statistics(exploration)
     notes = []
     never_enabled = never_enabled_rules(exploration.model, rules)
-    if never_enabled and exploration.is_complete and not exploration.system.skips_states:  # or it may have missed them
+    if never_enabled and exploration.is_complete:  # an incomplete search may have stopped short of them
         names = ", ".join(never_enabled) + early_timeouts_suffix(exploration.model)
         notes.append(f"rules that were never enabled, and so not checked: {names}")
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
@@ -188,6 +188,8 @@ def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
         if rule in HORIZONS or (r not in instances and belongs_to_environment(rule)):
             continue  # a horizon marker, or a fault that this configuration disables
         enabled, taken, fresh = (int(table[r]) for table in (search.enabled, search.taken, search.fresh))
+        if system.ignored and not enabled and (rule.network is not None or belongs_to_environment(rule)):
+            continue  # an ignored message may enable it
         stats.append(RuleStatistics(rule.name, enabled, taken, fresh, position=rule.position, is_fault=is_fault))
     return tuple(stats)
 
