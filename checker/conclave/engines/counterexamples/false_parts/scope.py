@@ -5,12 +5,11 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 from copy import deepcopy
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from types import CodeType, ModuleType
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.frontend.source import node_position
 from conclave.semantics.results.condition import Condition, NamedValues
 
