@@ -16,6 +16,7 @@ from conclave.semantics.requests.request import Request
 from tests.checking.beyond.elections import SOURCE, election_blanks
 from tests.language.own_names import define
 
+PATIENT = {"impatient": "self.lacks_leader(i)", "waits": "True", "resigns": "False", "grants": "True"}
 TIMEOUTS = ("@timeout(i=Election.Node, random=True)", "@timeout(i=Election.Node, after=(2, 3), random=True)")
 
 
@@ -83,8 +84,7 @@ def test_searches_in_the_background_change_no_verdict(seed):
 @pytest.mark.parametrize("seed", seeds(1, 6))
 def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
     monkeypatch.setattr(counted_first, "_LARGE", 0)
-    patient = {"impatient": "self.lacks_leader(i)", "waits": "True", "resigns": "False", "grants": "True"}
-    model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else patient))
+    model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else PATIENT))
     model = type(model)(**{**model.parameters, "slow_links": seed // 4})
     with recording() as log:
         first = run_engine(Request(model, threads=1, is_single=True), "auto")
@@ -92,6 +92,16 @@ def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
     if seed == 0:
         assert [entry.question for entry in log] == ["as given", "with counters"]
         assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
+
+
+@pytest.mark.middle
+def test_a_loop_of_the_counted_copy_is_passed_on_and_confirmed(monkeypatch):
+    monkeypatch.setattr(counted_first, "_LARGE", 0)
+    model = type(timed_election(0, "@timeout(i=Election.Node, after=2)", **PATIENT))(n=2, slow_links=0)
+    with recording() as log:
+        result = run_engine(Request(model, properties=["termination"], threads=1, is_single=True), "auto")
+    assert result.violated["termination"].beyond
+    assert [entry.question for entry in log if entry.engine == "explorer"] == ["as given", "with counters"]
 
 
 BEATS = """
