@@ -1,4 +1,9 @@
-"""All states and steps of a small model, found by its own Python."""
+"""All states and steps of a small model, found by its own Python.
+
+``StateTable`` searches breadth first, and stops whenever compiling seems faster. It does not try every step:
+``PruningInterpreter`` skips those that it knows to be disabled, and a parameter that chooses from a set or bag takes
+only the elements that are present. The plain interpreter confirms a sample of what was skipped.
+"""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
