@@ -86,6 +86,15 @@ def test_compiling_does_not_grow_with_the_type(guard):
     assert large.work < 1.1 * small.work
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize("guard", [*TESTS, NEAR_MISSES[0]])
+def test_elements_that_a_set_never_holds_are_not_executed(guard):
+    model = post(COLLECTIONS[1], guard, hops=32)()
+    pruned, whole = (compile_model(model, for_search=for_search) for for_search in (True, False))
+    assert pruned.blocks == whole.blocks and pruned.constants == whole.constants
+    assert (len(pruned.executions) < 20) == (guard in TESTS)
+
+
 @pytest.mark.parametrize("collection", COLLECTIONS)
 def test_interpreting_does_not_grow_with_the_type(collection):
     tables = [Tabulation(post(collection, TESTS[0], hops)(), []).table for hops in (24, 96)]

@@ -1,7 +1,7 @@
 """Finds the parameter of a rule that only chooses an element of a set or bag, as in ``when(message in self.messages)``.
 
 Its type may have thousands of values, of which a state holds a few. So the compiler makes an instance for each slot of
-such a bag, and the interpreter tries only the elements that are present.
+such a bag and skips what such a set never holds, and the interpreter tries only the elements that are present.
 
 The rule is executed with an unknown for the parameter, and without assuming constants, until its guards imply the test.
 """

@@ -205,6 +205,8 @@ class Compiler:
         self._later_predicates: list[Predicate] = []
         self._from_bags: dict[int, ChosenElement] = {}
         """The rules with an instance for each slot of a bag, in place of one for each value of a parameter."""
+        self._from_sets: dict[int, ChosenElement] = {}
+        """The rules that choose from a set with a cell for each element."""
         self._timed: TimedSteps | None = None
         self._clocked = None
         if (clock := clock_of(model)) is not None:
@@ -238,7 +240,11 @@ class Compiler:
     def system(self, properties: list[Property], sample: Sequence[Candidate] = ()) -> TransitionSystem:
         check_initial_counters(self.model)
         if self._for_search and not sample and self._clocked is None:
-            self._from_bags = {r: found for r in range(len(self.model.rules)) if (found := self._chosen_from_bag(r))}
+            for r, rule in enumerate(self.model.rules):
+                if chosen := self._chosen_from_bag(r):
+                    self._from_bags[r] = chosen
+                elif chosen := chosen_element(self.model, self.cells, rule, (WideSetType,)):
+                    self._from_sets[r] = chosen
         candidates = sample or list(self._candidates())
 
         # Assume that nothing reads the counters of nodes that are permanently down, and start over without each
@@ -394,7 +400,7 @@ class Compiler:
         pruner = Pruner(lambda rule, prefix: scratch()._execute_group(rule, prefix))
         if self._for_search:
             for rule, numbered in groupby(enumerate(candidates), lambda pair: pair[1].rule):
-                if rule not in self._from_bags:
+                if rule not in self._from_bags and rule not in self._from_sets:
                     pruner.add_rule(rule, self.model.rules[rule], {k: candidate.arguments for k, candidate in numbered})
         return pruner
 
@@ -759,6 +765,13 @@ class Compiler:
                 link = link[candidate.slot : candidate.slot + 1]
             if self._is_always_empty(link):
                 return None, set(link)
+        if chosen := self._from_sets.get(candidate.rule):  # executing the test would rely on all cells of the set
+            others = list(candidate.arguments)
+            element = others.pop(chosen.position)
+            index = element.type.index(element.value)
+            cell = chosen.collections[tuple(others)].place.rows[0][index]
+            if index and self._is_always_empty((cell,)):  # the audit needs one execution log
+                return None, {cell}
 
         execution = self._executions.get(candidate)
         if execution is None or not execution.context.used <= self.constants.keys():
