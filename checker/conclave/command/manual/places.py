@@ -41,6 +41,7 @@ _ENGINES = {
 
 _REMEDIES = {
     "guards": ["language#rules-and-guards"],
+    "heartbeat": ["time-and-services#heartbeats"],
     "model-error": ["verdicts#a-model-error"],
 }
 """Topics to which messages send the user for more than a definition."""

@@ -21,6 +21,7 @@ from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
 from conclave.command.reports.text import probability_rows, trace_text
 from conclave.command.reports.timeline.page import timeline_player
 from conclave.command.reports.trace_data import trace_data
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.narrator import Narrator
@@ -130,7 +131,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
         return timeline_player(timeline, data_id, caption, explorer.data(trace) if explorer else None)
 
     flow = message_flow(trace)
-    routine = routine_steps(flow)
+    routine = routine_steps(flow) if Traits.of(trace.model).holds_objects else frozenset[int]()
     idle = routine or idle_steps(flow) | trace.aside
     can_fold = len(idle) >= _MIN_FOLDED_STEPS
     is_folded = can_fold and bool(trace.aside or routine) and len(trace) > _AUTO_FOLD_STEPS
