@@ -97,7 +97,8 @@ def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
 @pytest.mark.middle
 def test_a_loop_of_the_counted_copy_is_passed_on_and_confirmed(monkeypatch):
     monkeypatch.setattr(counted_first, "_LARGE", 0)
-    model = type(timed_election(0, "@timeout(i=Election.Node, after=2)", **PATIENT))(n=2, slow_links=0)
+    tying = timed_election(0, "@timeout(i=Election.Node, after=2)", higher="self.term[i] + 1", **PATIENT)
+    model = type(tying)(n=2, slow_links=0)
     with recording() as log:
         result = run_engine(Request(model, properties=["termination"], threads=1, is_single=True), "auto")
     assert result.violated["termination"].beyond

@@ -102,7 +102,7 @@ class CountedCopy:
         self._max_states = _state_limit(bounded, is_needed)
         self._widest = INITIAL_SIZE - 1 if is_infinite(bounded) else _largest_number(model, replaced)
         self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
-        self.may_cover = is_exact and self._widest in self._spreads
+        self.may_cover = is_exact and (self._known is not None or self._widest in self._spreads)
 
     def start(self, request: Request, background: Background) -> None:
         with suppress(ModelMistake):

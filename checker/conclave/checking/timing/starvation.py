@@ -55,7 +55,7 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
     assert own is not None
     budgets = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
     budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}
-    proofs = _proofs_against_starvation(request, result)
+    proofs = proofs_against_starvation(request, result)
     if not budgets or (proofs and _covers_all_runs(request, result, proofs, max(budgets.values()))):
         return result
 
@@ -64,12 +64,12 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         budget = max(budgets.values())
         question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
-        if result.starvation is not None:
-            found = _look_beyond(question, result.starvation, is_brief=False)
-        elif same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
+        if same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
             found = _look_beyond(
                 question, same[0], is_brief=budget == own and same[0].property in result.holding_with_counters
             )
+        elif result.starvation is not None:
+            found = _look_beyond(question, result.starvation, is_brief=False)
         else:
             found = search_starvation(question, lambda one, engine: revise_beyond_horizon(one, ask(one, engine)))
 
@@ -83,11 +83,11 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
     return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
 
 
-def is_worth_asking_in_passing(request: Request, result: Run) -> bool:
+def is_worth_asking_in_passing(result: Run) -> bool:
     """Return whether the explorer should look for a starved timeout while it has the states of ``result``."""
     figures = result.figures
     is_small = figures is not None and figures.complete and (figures.representatives or figures.states) <= _MAX_STATES
-    is_needed = any(map(_is_about_all_runs, result.verdicts)) and not _proofs_against_starvation(request, result)
+    is_needed = any(map(_is_about_all_runs, result.verdicts))
     return is_small and is_needed and not result.interrupted and not result.lacked_resources
 
 
@@ -133,7 +133,7 @@ def _is_about_all_runs(verdict: Verdict) -> bool:
     return is_decided and verdict.trace is None and verdict.extent.method is not Method.EVERY_N
 
 
-def _proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
+def proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
     """Some engines show ``none_starves`` along with a temporal property, unless a repair may end the loop."""
     if fairness_for_starvation(request.model):
         return []

@@ -246,10 +246,12 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:
     from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
-    from conclave.checking.timing.starvation import is_unfinished, is_worth_asking_in_passing
+    from conclave.checking.timing.starvation import is_unfinished, is_worth_asking_in_passing, proofs_against_starvation
     from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
-    if not is_worth_asking_in_passing(exploration.request, result):
+    if proofs := proofs_against_starvation(exploration.request, result):  # it stands if that property fails later
+        return replace(result, starvation=replace(proofs[0], property=NO_STARVED_TIMEOUT.name, failover=None))
+    if not is_worth_asking_in_passing(result):
         return result
     question = replace(exploration.request, properties=[NO_STARVED_TIMEOUT.name])
     found = analyze_graph(replace(exploration, request=question), result, bounds=False, get_chances=None)
