@@ -12,6 +12,7 @@ from conclave.checking.beyond import compiled_runs, counted_first, look
 from conclave.checking.run_engine import dispatch, run_engine
 from conclave.command.main import main
 from conclave.semantics.compiler.compile import Compiler
+from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from tests.checking.beyond.elections import SOURCE, election_blanks
 from tests.language.own_names import define
@@ -103,6 +104,46 @@ def test_a_loop_of_the_counted_copy_is_passed_on_and_confirmed(monkeypatch):
         result = run_engine(Request(model, properties=["termination"], threads=1, is_single=True), "auto")
     assert result.violated["termination"].beyond
     assert [entry.question for entry in log if entry.engine == "explorer"] == ["as given", "with counters"]
+
+
+CLIMBS = """
+from conclave import *
+
+class Climbs(Model):
+    term = Map(Range(2), int, initial={first})
+    turns = Var(Range(9))
+
+    @timeout(after=1)
+    def stand(self):
+        if self.turns > 0:
+            within({bound})
+        self.term[0] += {stride}
+        self.turns += 1
+
+    @invariant
+    def is_early(self):
+        return self.turns < {turns}
+
+    @temporal
+    def starts(self):
+        return eventually(atom(lambda m: m.turns > 0, "started"))
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("stride", [1, 3])
+@pytest.mark.parametrize(("first", "bound"), [(0, "{} < 4"), (-1, "{} < 4"), (2, "2 <= {} < 6")])
+def test_the_counted_copy_has_the_longest_run_of_the_bounded_model(first, bound, stride, monkeypatch):
+    monkeypatch.setattr(counted_first, "_LARGE", -1)
+    turns = next(k for k in range(1, 9) if not eval(bound.format(first + k * stride)))
+    source = CLIMBS.format(first=first, bound=bound.format("self.term[0]"), stride=stride, turns=turns)
+    request = Request(define(source)["Climbs"](), threads=1)
+
+    def search(question):
+        question.on_progress(Progress(""))  # as a large search does before it finds the violation
+        return dispatch(question, "explorer")
+
+    assert list(counted_first.CountedFirst(request, search).check().violated) == ["is early"]
 
 
 BEATS = """

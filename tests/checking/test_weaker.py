@@ -83,3 +83,16 @@ def test_none_is_asked_if_the_check_ends_in_time(monkeypatch):
     monkeypatch.setattr(weaker, "_FORK_SECONDS", 1000)
     monkeypatch.delattr(weaker, "Process")
     assert checked("self.slipped < 3", lambda n, slips: True, seconds=1000).holds
+
+
+@pytest.mark.soundness
+def test_a_smaller_configuration_has_competing_candidates_too():
+    def ask(request, engine):
+        if request.model.n == 3:
+            return dispatch(request, engine)
+        return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory"))
+
+    source = SOURCE.format(claim="self.slipped < 1").replace("Param(2)", 'Param(0)\n    __rivals__ = {"slips": 1}')
+    result = follow_plan(Request(define(source)["Slips"](n=4), is_single=True), "auto", ask)
+    assert not any(answer.holds for answer in result.verdict("claim").weaker)
+    assert result.violated or result.verdict("claim").weaker

@@ -159,13 +159,15 @@ def _is_within(weaker: Changes, stronger: Changes) -> bool:
 
 def _findings(request: Request, check: Callable[[Request], Run]) -> Iterator[list[_Finding]]:
     too_large: list[Changes] = []
+    # A parameter that is given, even with its default, may rule out competing candidates.
+    given = {name: request.model.parameters[name] for name in request.model.__given__}
     # More early timeouts would take longer than the next configuration.
     timing = {EARLY_TIMEOUTS: FIRST_BUDGET} if has_unstated_budget(request.model) else {}
     for changes in (timing | lower for lower in weaker_configurations(request.model)):
         if any(_is_within(other, changes) for other in too_large):
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
-            model = type(request.model)(**{**request.model.parameters, **changes})
+            model = type(request.model)(**given | changes)
             result = check(replace(as_search(follow_up(request, model, request.properties)), threads=1))
             if any(verdict.lacked_resources for verdict in result.verdicts):
                 too_large.append(changes)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from conclave.base.numerals import format_count
 from conclave.checking.asking.log import Entry
-from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT
+from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, STRICT
 from conclave.language.timeouts.expansion import LASTING_FAULTS
 
 _HEADINGS = ("question", "engine", "states", "time", "", "answer", "with")
@@ -34,6 +34,6 @@ def _variant(entry: Entry, first: Entry) -> str:
     for name, value in entry.sizes.items():
         if name == COUNTED:
             parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED_SLOT, LASTING_FAULTS)):
+        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS)):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

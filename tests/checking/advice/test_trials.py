@@ -149,3 +149,9 @@ def test_why_names_the_early_timeout_that_makes_a_leader():
     run = explore(body)
     assert "when give_up expires early" in run.verdict("uniqueness").why
     assert advice_on("stops checking late messages", run).endswith("with early_timeouts=0, uniqueness holds")
+
+
+def test_a_trial_names_its_early_timeouts():
+    """The check of the edited model allows any number, and may find a violation with more."""
+    advice = advice_on("random=True", explore(TIES.format(wins="True")))
+    assert advice.endswith("with that and early_timeouts=1, termination holds")

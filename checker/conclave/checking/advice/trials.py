@@ -16,10 +16,12 @@ from conclave.base.errors import ConclaveError, InternalError
 from conclave.base.lazy_dataclass import dataclass
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.advice.suggestion import Price, Suggestion
+from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to
 from conclave.checking.shrinking.variants import Variant
 from conclave.language.model import Model
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -112,6 +114,8 @@ class Trial:
         assert suggestion.change is not None
         given = dict(suggestion.change.budgets)
         others = {name: value for name, value in _differences(self.request.model, model).items() if name not in given}
+        if has_unstated_budget(model) or (has_unstated_budget(self.request.model) and budget_of(model) == FIRST_BUDGET):
+            others[EARLY_TIMEOUTS] = FIRST_BUDGET  # unlike a check, a trial does not go on with more
         assignments = [f"{name}={model.declared_parameters[name].show(value)}" for name, value in others.items()]
         names = join_with_and(verdict.property for verdict in holding)
         verb = "holds" if len(holding) == 1 else "hold"

@@ -1,8 +1,11 @@
 """Lets the counted copy answer in place of a large model with durations.
 
 Timers keep the terms of the nodes close together. So the copy mostly has the states of one term, which the bounded
-model repeats for each. If all properties hold in it, with a spread wider than the bound, that is the answer. The search
-of the bounded model waits meanwhile, and goes on if the copy has a violation, or if its terms drift apart.
+model repeats for each. If all properties hold in it, that is the answer. The search of the bounded model waits
+meanwhile, and goes on if the copy has a violation, or if its terms drift apart.
+
+The copy must have every run of the bounded model. Its ``within`` reads the distance from the lowest number, and so cuts
+off no more if it is an upper limit and no number is negative. Its spread cuts off nothing: exceeding it is an error.
 """
 
 from collections.abc import Callable
@@ -13,7 +16,8 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import asking
 from conclave.checking.timing.starvation import may_wait_for_counting
-from conclave.language.data.sizes import open_sizes, resized, size_overrides
+from conclave.language.data.lifted_bounds import STRICT
+from conclave.language.data.sizes import NEGATIVE_INT_SIZE, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
@@ -82,13 +86,15 @@ class CountedFirst:
             return
         if copy.blank.ranges:  # one may be too small for the bound, which is an error of the bounded model alone
             return
+        if NEGATIVE_INT_SIZE in size_overrides(request.model):
+            return
 
         spread = bound + 1  # a message may name the term after the last
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
         question = replace(quiet, budget=Budget(has_many_states=True), asks_about_starvation=False)
         with suppress(ModelMistake, _Unsuitable), asking("with counters"):
-            found = self._search(replace(question, model=copy.with_spread(spread)))
-            if _stands_for_model(found):
+            found = self._search(replace(question, model=resized(copy.with_spread(spread), {STRICT: 1})))
+            if _stands_for_model(found) and not (self._has_all_states and found.lacked_resources):
                 note = f"checked with {copy.blank.names} as a Counter, in place of its bound"
                 model = _with_capacities_of(found.model, request.model)
                 raise _Answered(replace(found, model=model, sizes=(), counted=found, notes=(*found.notes, note)))

@@ -81,10 +81,9 @@ def countable_flows(model: Model, ranges: Iterable[str]) -> list[Flow]:
 
 
 def largest_bound(model: Model) -> int | None:
-    """Return the largest constant or parameter that a ``within`` reads; None if one computes its bound."""
-    analysis = _Analysis(model, set())
-    numbers = [value for value in analysis.in_bounds if type(value) is int]
-    return max(numbers) if numbers and not analysis.has_computed_bound else None
+    """Return the largest limit in any ``within``; None unless each is a constant upper limit."""
+    limits = _Analysis(model, set()).limits
+    return max(limits) if {*map(type, limits)} == {int} else None
 
 
 class _Scope(NamedTuple):
@@ -102,8 +101,7 @@ class _Analysis:
         self._subscripts: list[tuple[Flow, int, Flow]] = []
         """Each ``base[k]`` with its result. Whether the base is a tuple is known only at the end."""
         self.slots: list[Flow] = []
-        self.in_bounds: list[object] = []
-        self.has_computed_bound = False
+        self.limits: list[Any] = []
 
         for name, declaration in model.declared_variables.items():
             self._declare(declaration, name, self._flows[name])
@@ -153,10 +151,17 @@ class _Analysis:
     def _flow(self, node: core.Node, scope: _Scope) -> Flow:
         flow = self._evaluate(node, scope)
         flow.root.is_bounded |= scope.is_in_bound
-        if scope.is_in_bound:
-            self.in_bounds.append(self._constant(node, scope))
-            self.has_computed_bound |= isinstance(node, core.Binary)
         return flow
+
+    def _upper_limits(self, condition: core.Node, scope: _Scope) -> list[object]:
+        match condition:
+            case core.Truth(value=inner):
+                return self._upper_limits(inner, scope)
+            case core.Junction(operands=operands):
+                return [limit for operand in operands for limit in self._upper_limits(operand, scope)]
+            case core.Compare(relation="<" | "<=", left=number, right=limit) if not isinstance(number, core.Binary):
+                return [self._constant(limit, scope)]
+        return [None]
 
     def _constant(self, node: core.Node, scope: _Scope) -> object:
         match node:
@@ -226,6 +231,7 @@ class _Analysis:
                 return self._flows[scope].unify(self._flow(value, scope))
             case core.Builtin(name="within", arguments=arguments):
                 self._walk(arguments, scope._replace(is_in_bound=True))
+                self.limits += [limit for condition in arguments for limit in self._upper_limits(condition, scope)]
                 return Flow()
             case core.Builtin(name="len" | "range" | "abs" | "int", arguments=arguments):
                 self._walk(arguments, scope)

@@ -20,6 +20,8 @@ COUNTED = "spread of counted numbers"
 """Name of the size that marks a counted model."""
 COUNTED_SLOT = "counted "
 """Prefix of the size of a slot that holds a counter. Its value is the same for slots that exchange numbers."""
+STRICT = "strict spread"
+"""Name of the size that marks a counted model in which only ``within`` may cut off a step."""
 LEAST_SPREAD = "least spread"
 """Name of the size that widens the declared counters."""
 _SLOT = "__slot__"
@@ -99,4 +101,5 @@ def counter_instead(model: Any, known: Mapping[str, Any], size_name: str = "") -
     if kind is None:
         return None
     first = next(name for name, value in sizes.items() if name.startswith(COUNTED_SLOT) and value == kind)
-    return CounterType(first.removeprefix(COUNTED_SLOT), absolute_limit(model) or sizes[COUNTED], -kind)
+    spread = absolute_limit(model) or sizes[COUNTED]
+    return CounterType(first.removeprefix(COUNTED_SLOT), spread, -kind, is_strict=STRICT in sizes)

@@ -315,19 +315,21 @@ class CounterType(ScalarType):
     """An unbounded counter, stored as its distance from the smallest one, which is at most ``spread``.
 
     ``kind`` distinguishes counter types of one model that have the same name. Suites store ``name``, so the
-    ``label`` is what the reader sees of a counter that is no attribute of its model.
+    ``label`` is what the reader sees of a counter that is no attribute of its model. ``is_strict``: exceeding the
+    spread is a model error, and no bound.
     """
 
     name: str
     spread: int
     kind: int = 0
     label: str = field(default="", compare=False, repr=False)
+    is_strict: bool = field(default=False, repr=False)
 
     def is_comparable_to(self, other: object) -> bool:
         return isinstance(other, CounterType) and (self.name, self.kind) == (other.name, other.kind)
 
     def with_spread(self, spread: int) -> CounterType:
-        return CounterType(self.name, spread, self.kind, self.label)
+        return CounterType(self.name, spread, self.kind, self.label, self.is_strict)
 
     @property
     def size(self) -> int:

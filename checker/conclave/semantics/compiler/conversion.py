@@ -65,16 +65,18 @@ def describe_spread(counter_type: types.CounterType) -> str:
 
 
 class SpreadExceeded(str):
-    """The message for a counter that exceeds its spread. This is a bound of the model, not a model error.
+    """The message for a counter that exceeds its spread. This is a bound of the model, unless the type is strict.
 
     ``truncated``: the counter narrowed to its spread, as queues, bags and messages store it.
     """
 
     truncated: Expr
+    is_error: bool
 
     def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> SpreadExceeded:
         self = super().__new__(cls, describe_spread(counter_type))
         self.truncated = truncated
+        self.is_error = counter_type.is_strict
         return self
 
 

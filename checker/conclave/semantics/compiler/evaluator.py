@@ -273,7 +273,7 @@ class Evaluator(ABC):
         """Convert a value to a type, with a check if the conversion may fail."""
 
         def require(holds: Expr, problem: str) -> None:
-            if isinstance(problem, SpreadExceeded) and holds is not self.terms.true:
+            if isinstance(problem, SpreadExceeded) and not problem.is_error and holds is not self.terms.true:
                 self.context.bound(holds, Limit(LimitKind.SPREAD, str(problem)))
                 self.context.truncated.add(problem.truncated)
             else:
