@@ -357,18 +357,3 @@ def test_a_small_check_imports_nothing_that_it_does_not_need(tmp_path: Path) -> 
     slow |= {"multiprocessing", "xml"}
     assert "numpy" in imported and not imported & slow
     assert sum(name.startswith("conclave") for name in imported) <= 360
-
-
-def test_a_small_check_compiles_few_methods_of_dataclasses(tmp_path: Path) -> None:
-    """If this fails, take ``dataclass`` from ``base/lazy_dataclass.py`` in the modules that it imports."""
-    script = """
-import sys
-from conclave.command.main import main
-
-callers = []
-sys.addaudithook(lambda event, _: event == "exec" and callers.append(sys._getframe(1).f_globals["__name__"]))
-main(["run", "chang-roberts", "--property", "uniqueness"])
-print(callers.count("dataclasses"))
-"""
-    done = subprocess.run([sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert int(done.stdout.split()[-1]) <= 250

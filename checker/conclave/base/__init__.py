@@ -11,7 +11,6 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
   items of a list, and ``ray_cluster.py`` runs work on other machines, or with ``local_ray.py`` on this one.
 * Files are replaced in one step (``replace_file.py``), and a result is cached under a digest of everything that it
   depends on (``cache.py``).
-* Start-up counts, so the modules that most checks import take ``dataclass`` from ``lazy_dataclass.py``.
 * Python versions differ in few places. Only ``annotations.py`` reads annotations and signatures, ``lazy_imports.py``
   reads the globals of the user's modules, and ``language/classes/bytecode.py`` reads bytecode.
 """

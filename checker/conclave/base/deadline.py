@@ -16,12 +16,11 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from types import FrameType
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 
 
 class Cause(Enum):

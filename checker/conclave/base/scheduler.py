@@ -11,9 +11,8 @@ import logging
 import math
 import time
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeVar
-
-from conclave.base.lazy_dataclass import dataclass
 
 if TYPE_CHECKING:
     from conclave.base.worker import Worker

@@ -3,10 +3,9 @@
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-
-from conclave.base.lazy_dataclass import dataclass
 
 PACKAGE = Path(__file__).parent.parent
 """Conclave's own directory, which every machine has and which is therefore not sent."""

@@ -25,6 +25,7 @@ import warnings
 import weakref
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import Any, NoReturn
@@ -32,7 +33,6 @@ from typing import Any, NoReturn
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
 from conclave.base.errors import InternalError, ModelMistake, UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.parent import end_with_parent
 from conclave.base.waiting import finish_threads, threads_idle
 

@@ -6,13 +6,12 @@ cross-checks discover them through ``engines()``.
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters

@@ -10,11 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import closing
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
-from conclave.base.lazy_dataclass import dataclass
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking

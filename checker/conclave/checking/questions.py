@@ -5,10 +5,10 @@ them. ``plan.py`` asks each of these, and beyond its horizon, too. So the states
 verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that question.
 """
 
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED

@@ -4,9 +4,9 @@ The class combines the mix-ins of all faults, and has a default for each observe
 functions below it ask these observers on behalf of the properties and of the clock.
 """
 
+from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
 from itertools import permutations
@@ -18,7 +18,6 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.referenced_names import is_mentioned, names_in
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in

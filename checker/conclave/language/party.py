@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.domains import Bound, Domain, as_domain
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import IntType, Plain, Type

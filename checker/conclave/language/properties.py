@@ -11,11 +11,11 @@ import inspect
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stdout
+from dataclasses import dataclass
 from enum import Enum
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.stack import raise_recursion_limit
 from conclave.language.classes.marks import (
     REACHABLE,

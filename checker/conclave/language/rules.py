@@ -9,13 +9,12 @@ ordinary functions that the method calls anywhere in its body: a false ``when`` 
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from types import FunctionType
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import Disabled
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
 from conclave.language.data.domains import Domain, as_domain, finite_domain
 from conclave.language.diagnostics.source_positions import mistake_here

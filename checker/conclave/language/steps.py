@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import threading
+from dataclasses import dataclass
 
 from conclave.base.errors import Beyond, ModelFault
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import Plain, Type
 from conclave.language.diagnostics.source_positions import current_position
 from conclave.language.tables import NumberedType

@@ -6,10 +6,9 @@ solvers and other processes do not support models with tables.
 
 import threading
 from collections.abc import Callable, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import IntType, Plain
 
 WORD_BITS = 52

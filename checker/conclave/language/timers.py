@@ -6,12 +6,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
 from typing import Any, Protocol, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, Type

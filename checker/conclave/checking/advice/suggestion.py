@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from enum import IntEnum
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.checking.shrinking.variants import Variant
 from conclave.semantics.results.verdict import Verdict
 

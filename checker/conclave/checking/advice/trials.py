@@ -8,12 +8,12 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 from contextvars import Context
+from dataclasses import dataclass
 
 from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, InternalError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.advice.suggestion import Price, Suggestion
 from conclave.checking.questions import FIRST_BUDGET

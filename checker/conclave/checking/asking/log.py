@@ -5,8 +5,8 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.checking.engine import engines
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model

@@ -6,11 +6,10 @@ long as the terms stay close to each other. The bounds of the model say how clos
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.version import version_key
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import follow_up

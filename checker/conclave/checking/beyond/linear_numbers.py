@@ -9,10 +9,10 @@ from __future__ import annotations
 import operator
 import sys
 from collections.abc import Callable
+from dataclasses import dataclass
 from types import FrameType
 from typing import Any, NoReturn
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.counterexamples import confirm
 from conclave.language.data import data_types, types
 from conclave.language.data.lifted_bounds import Ceiling

@@ -9,11 +9,10 @@ without a proof makes the verdict *unknown*.
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from random import Random
 
 from conclave.base.errors import ModelFault
-from conclave.base.lazy_dataclass import dataclass
 from conclave.checking.beyond.induction import Repetition, is_fair, prove_repetition
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk

@@ -9,13 +9,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import reduce
 from types import FunctionType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bytecode import function_of
 from conclave.language.data.data_types import field_names, is_record_class
 from conclave.language.data.domains import Integer, Range, Record

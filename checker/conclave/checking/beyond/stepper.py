@@ -10,13 +10,12 @@ horizon, the shrinking of counterexamples and the replay of saved runs all use t
 
 from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import field
+from dataclasses import dataclass, field
 from itertools import product
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.data.sizes import Overflow, Size
 from conclave.language.data.types import OutOfRange, Plain

@@ -5,13 +5,12 @@ Only enabled steps are taken, so the result is a run of the model, whatever the 
 
 import linecache
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import islice, product
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Beyond, Disabled
-from conclave.base.lazy_dataclass import dataclass
 from conclave.checking.saved.saved_run import SavedRun, SavedStep, value_text
 from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.types import MapType, Plain, Type

@@ -8,13 +8,12 @@ that only a search can tell.
 
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from random import Random
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.findings import Findings

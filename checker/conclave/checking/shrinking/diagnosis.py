@@ -1,8 +1,8 @@
 """What the shrinking of a counterexample adds to its explanation, which reports show as *Why*."""
 
+from dataclasses import dataclass
 from itertools import permutations
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model
 from conclave.language.partitions import Partitions

@@ -3,12 +3,12 @@
 import linecache
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from types import FunctionType
 from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import dispatch
 from conclave.engines.counterexamples.confirm import strongly_fair

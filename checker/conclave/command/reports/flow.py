@@ -9,11 +9,10 @@ pixels.
 
 import textwrap
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations, groupby, permutations
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions

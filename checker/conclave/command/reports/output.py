@@ -6,14 +6,13 @@ slow imports.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
 from typing import NamedTuple
 
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.diagnostics.source_positions import class_position, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings

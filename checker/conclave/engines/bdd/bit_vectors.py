@@ -1,6 +1,7 @@
 """Bit-blasting: integers as vectors of BDDs, and the operators of expressions on them."""
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
 from functools import reduce
 from operator import and_, or_, xor
 from typing import Any
@@ -8,7 +9,6 @@ from typing import Any
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.variables import Unsupported
 from conclave.semantics.transitions.expr import Expr, Op, Sort
 

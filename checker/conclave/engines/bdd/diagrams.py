@@ -7,6 +7,7 @@ that one node keeps about another.
 
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -14,7 +15,6 @@ from oxidd.bcdd import BCDDManager
 from oxidd.util import BooleanOperator
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.engines.bdd.proof import Diagram
 from conclave.engines.bdd.variables import EncodedVariable, Role, VariableTable

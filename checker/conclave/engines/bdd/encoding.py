@@ -6,10 +6,9 @@ is never full. This over-approximates the runs of the model, so proofs carry ove
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.queues import Entry, MessageSet, QueueFlattener, contains, entries_of
 from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
 from conclave.language.data.types import FifoLeaf

@@ -1,9 +1,8 @@
 """Proofs as plain data: an invariant and ranking functions. The BDD search builds them, and Z3 confirms them."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from enum import Enum
-
-from conclave.base.lazy_dataclass import dataclass
 
 TITLE = "; Conclave certificate, form 4: an invariant and ranking functions as decision diagrams"
 """The first line of a certificate."""

@@ -6,8 +6,8 @@ may not be found.
 
 from collections import defaultdict
 from collections.abc import Hashable, Mapping
+from dataclasses import dataclass
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.encoding import EncodedStep, Encoding, spine
 from conclave.engines.bdd.queues import contains
 from conclave.engines.bdd.variables import Unsupported

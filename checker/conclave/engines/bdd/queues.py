@@ -10,10 +10,10 @@ on the length of a link without a capacity raises ``Unsupported``.
 """
 
 from collections.abc import Hashable, Iterable, Mapping
+from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, postorder, subterms
 from conclave.semantics.transitions.substitution import with_args

@@ -6,8 +6,8 @@ If links are encoded as sets of messages, a proof covers links of any length. Th
 
 from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.encoding import Encoding, links_of, spine
 from conclave.engines.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
 from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED, is_length

@@ -1,8 +1,8 @@
 """The scalar variables of an encoding, and their meaning in a state of the model."""
 
+from dataclasses import dataclass
 from enum import Enum
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import FifoLeaf
 from conclave.semantics.transitions.expr import Expr, Sort, Terms, cells_in
 from conclave.semantics.transitions.system import TransitionSystem

@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import reduce
 from itertools import zip_longest
 from operator import or_
@@ -34,7 +34,6 @@ from typing import Any, NamedTuple, cast
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.bit_vectors import BitVector
 from conclave.engines.bdd.encoding import spine
 from conclave.engines.bdd.queues import UNBOUNDED, match_slot

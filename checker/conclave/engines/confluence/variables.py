@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cache, reduce
 from math import prod
 from operator import and_, methodcaller, or_
@@ -20,7 +21,6 @@ from typing import cast
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.engines.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
 from conclave.engines.bdd.encoding import links_of

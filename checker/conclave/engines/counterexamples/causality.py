@@ -5,9 +5,9 @@ executes it differently once that write is undone.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import cached_property
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import State
 from conclave.semantics.interpreter.interpreter import Interpreter

@@ -7,14 +7,13 @@ If the test is inconclusive, the explanation is dropped.
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import field
+from dataclasses import dataclass, field
 from graphlib import CycleError, TopologicalSorter
 
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.counterexamples.causality import StatePath, value_at, with_values
 from conclave.engines.counterexamples.confirm import Observer, reachability_goal
 from conclave.engines.liveness.ctl import ANY_FAULT

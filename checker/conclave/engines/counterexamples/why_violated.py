@@ -9,9 +9,8 @@ Other properties, and long traces, are left to ``blame.py``. Start with ``explai
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
 from conclave.engines.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention

@@ -4,12 +4,11 @@ Path quantifiers ignore fairness: ``AF(p)`` and ``EG(p)`` range over all runs, u
 its own only successor.
 """
 
-from dataclasses import field
+from dataclasses import dataclass, field
 
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import BoolArray, Graph
 from conclave.engines.liveness.graph.kernel_calls import call

@@ -12,12 +12,12 @@ model.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.thresholds import threshold
 from conclave.engines.liveness.ctl import CtlChecker
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of

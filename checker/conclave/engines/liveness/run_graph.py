@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import combinations
 from typing import TYPE_CHECKING, Any
@@ -22,7 +22,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, check

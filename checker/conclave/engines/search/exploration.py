@@ -14,12 +14,11 @@ import sys
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import interruptible
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
 from conclave.engines.search.eager_runs import reduction_pays_off, with_eager_steps

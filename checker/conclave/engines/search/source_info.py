@@ -1,8 +1,7 @@
 """What tells whether a checkpoint still belongs to the source of its model."""
 
 import math
-
-from conclave.base.lazy_dataclass import dataclass
+from dataclasses import dataclass
 
 
 @dataclass(frozen=True)

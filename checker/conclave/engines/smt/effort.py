@@ -1,6 +1,6 @@
 """Options and resource limits of the symbolic engines. This module does not import Z3."""
 
-from conclave.base.lazy_dataclass import dataclass
+from dataclasses import dataclass
 
 BOUNDED = "bmc"
 INDUCTION = "induction"

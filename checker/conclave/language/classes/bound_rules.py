@@ -8,7 +8,7 @@ acting node would remove runs, it raises ``ModelMistake`` instead. The faults of
 
 import inspect
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from enum import Enum
 from fractions import Fraction
 from functools import partial
@@ -16,7 +16,6 @@ from math import prod
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.counters import counters_in
 from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_domain

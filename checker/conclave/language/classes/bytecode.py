@@ -3,13 +3,13 @@
 import dis
 import re
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from functools import lru_cache
 from itertools import pairwise
 from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.annotations import own_members
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression

@@ -3,11 +3,11 @@
 import linecache
 import re
 from collections.abc import Iterator
+from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, NamedTuple, TypeVar, cast
 
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bytecode import (
     calls_base,
     functions_of,

@@ -12,11 +12,11 @@ The lemmas and measures of a shipped model count as additions without being list
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, cast
 
 from conclave.base.errors import IdleParameter
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bytecode import (
     declaration_dependencies,
     functions_of,

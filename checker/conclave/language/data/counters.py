@@ -6,12 +6,11 @@ counters therefore behave the same, and share one *normal form*, in which the sm
 
 import sys
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import chain
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.domains import Bound, Domain, Map, as_domain, is_same_domain
 from conclave.language.data.expressions import evaluate

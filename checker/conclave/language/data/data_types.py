@@ -11,13 +11,13 @@ import dataclasses
 import inspect
 import sys
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property, lru_cache
 from types import MemberDescriptorType
 from typing import Any, ForwardRef
 
 from conclave.base.annotations import own_annotations, own_members
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 from conclave.language.diagnostics.source_positions import mistake_here, user_frame
 

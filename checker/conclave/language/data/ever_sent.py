@@ -4,11 +4,11 @@ Deliveries are optional, so they are ignored in deciding whether a state is quie
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from itertools import chain, combinations
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import MapType, Plain
 
 

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from enum import Enum
 from itertools import permutations, product
 from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.data import domains, types
 from conclave.language.data.data_types import ClassType, UnionType, has_union

@@ -6,10 +6,10 @@ A bound model has only finite types, so it gives each open size a value. A step 
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 
 M = TypeVar("M")
 

@@ -9,14 +9,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
 from itertools import accumulate, islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size
 

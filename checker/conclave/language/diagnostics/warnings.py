@@ -6,10 +6,10 @@ shows them with the verdicts. Warnings never change a verdict.
 
 import warnings
 from collections.abc import Iterable
+from dataclasses import dataclass
 from typing import TypeVar
 
 from conclave.base.errors import ConclaveWarning, Position
-from conclave.base.lazy_dataclass import dataclass
 
 M = TypeVar("M")
 

@@ -8,12 +8,11 @@ A predicate or its name is accepted wherever a formula is expected.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from types import FunctionType
 from typing import Any, NoReturn, TypeAlias, Union
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.loop_variables import bind_loop_variables
 
 OR = " or "

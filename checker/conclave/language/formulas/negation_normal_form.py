@@ -7,10 +7,10 @@ constructors apply standard LTL simplifications.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from typing import TypeAlias
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.formula import (
     FALSE,
     TRUE,

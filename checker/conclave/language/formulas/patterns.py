@@ -5,10 +5,9 @@ beyond them is dropped. So if no fair run matches a pattern of a property's nega
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import islice, product
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.formula import Atom, StepAtom
 from conclave.language.formulas.negation_normal_form import (
     NNF_FALSE,

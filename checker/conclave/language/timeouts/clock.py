@@ -9,12 +9,11 @@ give the same runs, but with a state for each draw, and with many initial states
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import product
 from typing import Any, NamedTuple
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.data.expressions import Expression
 from conclave.language.data.types import Plain, Type

@@ -7,7 +7,7 @@ each duration that a run really meets.
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import field
+from dataclasses import dataclass, field
 from itertools import islice, product
 from math import prod
 from numbers import Real
@@ -15,7 +15,6 @@ from types import FunctionType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.read_tracking import Location, TrackedVariables, tracked

@@ -7,13 +7,12 @@ a member of the class. ``assign_attribute`` writes a field, in the state or on t
 """
 
 import inspect
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import attrgetter
 from types import FunctionType, ModuleType
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.data_types import ClassType, field_names, user_attributes

@@ -10,11 +10,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.semantics.frontend.core import Builtin, Junction, Node, Not
 from conclave.semantics.transitions.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution

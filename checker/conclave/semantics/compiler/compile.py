@@ -14,14 +14,13 @@ import time
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from itertools import compress, count, groupby, islice, product, takewhile
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType

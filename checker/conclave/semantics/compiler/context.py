@@ -13,12 +13,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import copy
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from operator import is_
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf, Type
 from conclave.semantics.compiler.access_log import Access, AccessLog
 from conclave.semantics.compiler.conversion import choose

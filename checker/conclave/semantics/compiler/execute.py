@@ -13,13 +13,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.stack import deep_stack
 from conclave.language.data.types import BoolType
 from conclave.semantics.compiler import assignments, subscripts

@@ -13,11 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, MappingView, Set
 from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
 from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.semantics.compiler.comparison import Entries, entries_of, equals_any

@@ -1,9 +1,9 @@
 """Local variables: scoping, and merging their values where paths join."""
 
+from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.model import did_you_mean
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.symbolic_values import NOTHING, Alias, Cases, Frame, Poison

@@ -6,9 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import field
-
-from conclave.base.lazy_dataclass import dataclass
+from dataclasses import dataclass, field
 
 WORK_PER_SECOND = 40_000
 """Roughly, on one slow core."""

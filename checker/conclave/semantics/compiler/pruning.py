@@ -6,11 +6,11 @@ it is then disabled in every state, so is each instance of the group.
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from functools import cache
 from itertools import chain
 from operator import attrgetter
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Rule
 from conclave.language.steps import Argument

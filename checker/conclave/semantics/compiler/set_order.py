@@ -9,13 +9,12 @@ An early exit hides what the later iterations would do. So each iteration of suc
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from itertools import combinations, product
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.compiler.context import READ, WRITE, Footprint, recording
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import visit

@@ -7,12 +7,12 @@ are repeated under each caller's path. A function that turns out to have effects
 """
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from operator import is_not
 from types import NoneType
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.compiler import assignments, calls
 from conclave.semantics.compiler.access_log import AccessLog, Call
 from conclave.semantics.compiler.context import READ, Context

@@ -12,12 +12,11 @@ Data is immutable. What a reference holds is kept in the ``Context``, so both si
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import reduce
 from itertools import count
 from typing import Any, NamedTuple
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data import types
 from conclave.language.data.types import Type
 from conclave.semantics.frontend import core

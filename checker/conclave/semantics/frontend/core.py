@@ -7,11 +7,11 @@ an expression whose value is ``True`` or ``False``. Lowering inserts ``Truth`` w
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Literal, dataclass_transform
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.frontend.source import FunctionSource, Origin
 
 Operator = Literal["+", "-", "*", "/", "//", "%", "**", "&", "|", "^", "<<", ">>"]

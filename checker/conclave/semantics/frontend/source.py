@@ -15,6 +15,7 @@ import builtins
 import linecache
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from inspect import iscoroutinefunction
 from types import CodeType, FunctionType
@@ -22,7 +23,6 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE

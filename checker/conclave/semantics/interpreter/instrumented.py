@@ -11,6 +11,7 @@ import copy
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from dataclasses import dataclass
 from enum import Enum
 from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
@@ -18,7 +19,6 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.lazy_imports import global_value
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.data_types import is_record_class

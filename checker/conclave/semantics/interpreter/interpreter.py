@@ -4,13 +4,13 @@ It favors simplicity over speed. Every other back end is tested against it, and 
 """
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from itertools import product
 from types import FunctionType
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
 from conclave.language.data.lifted_bounds import ignores_bounds

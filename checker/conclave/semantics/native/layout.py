@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import FifoLeaf
 from conclave.semantics.native.queues import WORD, QueueShape
 from conclave.semantics.native.word_packing import CellPart, pack_into_words

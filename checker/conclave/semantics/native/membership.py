@@ -6,8 +6,8 @@ word operations.
 """
 
 from collections import Counter
+from dataclasses import dataclass
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms
 
 

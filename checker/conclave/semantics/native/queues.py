@@ -8,9 +8,9 @@ unused slots set to 0.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import cached_property
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import FifoLeaf
 
 WORD = 64

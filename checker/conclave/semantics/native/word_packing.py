@@ -8,11 +8,11 @@ word. First-fit packing then fills the gaps.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from heapq import heappop, heappush
 from itertools import combinations
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.native.queues import WORD
 
 MAX_ALL_PAIRS = 200

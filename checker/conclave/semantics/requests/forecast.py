@@ -9,9 +9,8 @@ The forecast sets the budget of the explorer's speculative work: detecting symme
 
 import math
 from collections.abc import Hashable
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.requests.progress import Progress
 
 _WINDOW = math.log(30)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
-
-from conclave.base.lazy_dataclass import dataclass
 
 if TYPE_CHECKING:
     from conclave.semantics.results.outage import Outage

@@ -3,9 +3,9 @@
 import difflib
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.diagnostics.mistakes import map_all
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model

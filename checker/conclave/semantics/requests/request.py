@@ -1,13 +1,12 @@
 """The input of an engine: a model, the properties to check, and resource limits."""
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Generic, Self, TypeVar
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.semantics.requests.forecast import Budget

@@ -5,9 +5,9 @@ For a new kind, add a member to ``AssumptionKind``, and give its assumptions to 
 
 import re
 from collections.abc import Collection, Iterable
+from dataclasses import dataclass
 from enum import Enum
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.traces.trace_text import join_with_and
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 
 NamedValues = tuple[tuple[str, str], ...]
 """Expressions with their values, both as text."""

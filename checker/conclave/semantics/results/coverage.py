@@ -1,10 +1,10 @@
 """Coverage: the lines of a model's rules that no reachable step executes."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from itertools import groupby
 
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.traces.trace_text import format_position
 
 _MAX_SHOWN = 8

@@ -1,9 +1,8 @@
 """What a verdict leaves out. ``semantics/results/covering.py`` decides whether it is an answer nevertheless."""
 
 from collections.abc import Iterable
+from dataclasses import dataclass
 from enum import Enum
-
-from conclave.base.lazy_dataclass import dataclass
 
 
 class LimitKind(Enum):

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from decimal import ROUND_HALF_EVEN, Context, Decimal
 from fractions import Fraction
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace
 

@@ -5,11 +5,10 @@ the parameters of the model. A parameter is described as a budget of faults only
 model may have replaced the rule, or use the name for something else.
 """
 
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from typing import NamedTuple
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.classes.overriding import suppressed_steps
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed

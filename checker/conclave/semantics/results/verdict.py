@@ -11,7 +11,7 @@ from __future__ import annotations
 import builtins
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
 from pathlib import Path
@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.diagnostics.warnings import ModelWarning

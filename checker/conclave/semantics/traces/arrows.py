@@ -4,10 +4,9 @@ A trace records what each step sent and received. The rest follows from the orde
 message that disappears without being received was dropped, as by a crash of its target.
 """
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from enum import Enum
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.network import Links, Order

@@ -12,12 +12,11 @@ import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import field
+from dataclasses import dataclass, field
 from types import FrameType, FunctionType
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.classes.bytecode import reachable_functions
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data import types

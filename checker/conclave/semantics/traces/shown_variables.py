@@ -1,9 +1,9 @@
 """The variables of a model as reports show them. Of the clock, that is only how long each timer has waited."""
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from typing import NamedTuple
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import IntType, MapType, Plain, Type
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model

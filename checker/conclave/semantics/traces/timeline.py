@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum
 from itertools import groupby
 from typing import NamedTuple
 
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.semantics.traces.trace_text import printable
 

@@ -5,11 +5,11 @@ in a model error. A *lasso* is an infinite run: a prefix, then a loop that repea
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, overload
 
 from conclave.base.errors import ModelFault, Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import MapType, Plain, RecordType, Type

@@ -1,8 +1,7 @@
 """The variables that the reader of a trace wants to see."""
 
 import re
-
-from conclave.base.lazy_dataclass import dataclass
+from dataclasses import dataclass
 
 
 @dataclass(frozen=True)

@@ -7,12 +7,11 @@ that is the same in all initial states is a constant, and occurs in no expressio
 
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Position
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.data.types import FifoLeaf, Leaf, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step

@@ -9,10 +9,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from dataclasses import field
+from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.scheduler import Task
 from conclave.checking.engine import PortfolioRole
 from conclave.language.properties import NO_MODEL_ERROR

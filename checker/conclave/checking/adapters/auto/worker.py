@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from contextvars import Context
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import cast
 
 from conclave.base.channel import Channel
 from conclave.base.deadline import Deadline
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.stack import call_on_large_stack
 from conclave.base.worker import Worker
 from conclave.checking.engine import PortfolioRole

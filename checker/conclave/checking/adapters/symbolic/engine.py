@@ -14,7 +14,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
@@ -22,7 +22,6 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run

@@ -6,10 +6,9 @@ a dot. All sizes are in pixels.
 
 import textwrap
 from collections.abc import Iterable, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from itertools import pairwise
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
 from conclave.language.timeouts.expansion import slow_link

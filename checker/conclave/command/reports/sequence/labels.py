@@ -9,10 +9,9 @@ from __future__ import annotations
 import textwrap
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.traces.arrows import Arrow
 
 CHAR_WIDTH = 6.7

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
@@ -10,7 +11,6 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_csr import (

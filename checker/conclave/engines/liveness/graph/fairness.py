@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 from conclave.language.rules import Fairness

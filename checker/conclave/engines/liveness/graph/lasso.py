@@ -1,9 +1,9 @@
 """Finite paths and lassos. A lasso is an infinite run made of a prefix and a loop that repeats forever."""
 
+from dataclasses import dataclass
 from itertools import pairwise
 from random import Random
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import STUTTER, Graph
 
 MAX_RANDOM_STEPS = 200

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 import numpy as np
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_paths import search_breadth_first

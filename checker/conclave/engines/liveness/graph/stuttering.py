@@ -6,11 +6,10 @@ it leads to a terminal copy of the state, which makes the choice final. For CTL 
 reachability.
 """
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 import numpy as np
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.kernel_calls import call

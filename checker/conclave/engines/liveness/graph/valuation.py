@@ -2,13 +2,13 @@
 
 import difflib
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import BoolArray, Graph
 from conclave.engines.liveness.graph.kernel_calls import call

@@ -1,9 +1,8 @@
 """Extracts the progress obligations of a temporal formula: goals that a run must reach to satisfy it."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import product
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.formula import (
     TRUE,
     Always,

@@ -6,11 +6,11 @@ These steps thus stay enabled for the purpose of fairness: a run that starves on
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array
 from conclave.semantics.transitions.expr import Expr, Terms
 from conclave.semantics.transitions.system import LabelBlock, Predicate, TransitionSystem

@@ -10,7 +10,7 @@ PSTV 1995.
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import islice, pairwise
 from operator import or_
@@ -19,7 +19,6 @@ from typing import NamedTuple
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.language.formulas.formula import Atom, Formula, StepAtom

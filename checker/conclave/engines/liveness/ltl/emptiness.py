@@ -10,10 +10,11 @@ Lichtenstein, A. Pnueli, *Checking that finite state concurrent programs satisfy
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups

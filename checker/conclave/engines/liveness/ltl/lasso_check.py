@@ -7,9 +7,9 @@ traces that the reference interpreter has replayed.
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import STUTTER, Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Lasso

@@ -1,9 +1,8 @@
 """Recognizes common LTL formulas that need no automaton: a violation is a path to a trigger, then a fair SCC."""
 
 from collections.abc import Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.language.formulas.formula import TRUE, Always, And, Formula, StepAtom
 from conclave.language.formulas.negation_normal_form import (
     NNF_FALSE,

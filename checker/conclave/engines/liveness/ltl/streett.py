@@ -8,12 +8,11 @@ The cost is polynomial in the number of pairs, whereas a Büchi automaton would 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import reduce
 
 import numpy as np
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
 from conclave.engines.liveness.graph.lasso import Lasso

@@ -8,13 +8,12 @@ formulas need the full graph.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import field, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, find_vacuity
 from conclave.engines.liveness.graph.csr import Graph, Int32Array, Int64Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups

@@ -5,12 +5,12 @@ permutation, so it is a loop of the model itself.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from random import Random
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from, region_of
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Lasso, Steps

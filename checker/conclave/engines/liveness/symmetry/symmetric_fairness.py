@@ -22,12 +22,12 @@ See E. A. Emerson, A. P. Sistla, *Utilizing symmetry when model checking under f
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 from itertools import pairwise
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array, edges_from
 from conclave.engines.liveness.graph.scc import Sccs, find_sccs
 from conclave.engines.liveness.graph.shortest_paths import breadth_first

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import fields, replace
+from dataclasses import dataclass, fields, replace
 from typing import TYPE_CHECKING
-
-from conclave.base.lazy_dataclass import dataclass
 
 if TYPE_CHECKING:
     import numpy as np

@@ -27,7 +27,7 @@ Any order is sound. A good one has many pairs x < y in which x left-commutes wit
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import chain
 from math import inf
@@ -37,7 +37,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.semantics.native.kernels.structs import GROUP_BITS, MAX_GROUPS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, subterms
 from conclave.semantics.transitions.system import Instance, TransitionSystem

@@ -14,7 +14,7 @@ import sys
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
@@ -22,7 +22,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
-from conclave.base.lazy_dataclass import dataclass
 from conclave.base.waiting import Threads
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.memory.shard import ScratchBuffers

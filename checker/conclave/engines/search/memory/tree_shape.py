@@ -9,13 +9,12 @@ the states still to be found.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from math import log, log2
 
 import numpy as np
 from numpy.typing import NDArray
-
-from conclave.base.lazy_dataclass import dataclass
 
 ROOT_BITS = 64
 MAX_ID_BITS = 32

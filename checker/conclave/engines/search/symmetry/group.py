@@ -2,13 +2,12 @@
 
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cache
 from itertools import combinations, pairwise
 
 import numpy as np
 from numpy.typing import NDArray
-
-from conclave.base.lazy_dataclass import dataclass
 
 Permutation = tuple[int, ...]
 """Maps node k to the node at index k."""

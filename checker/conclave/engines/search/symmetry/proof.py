@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any
@@ -22,7 +22,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.lazy_dataclass import dataclass
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.symmetry.group import Permutation
 from conclave.engines.search.symmetry.normal_terms import NormalTerms

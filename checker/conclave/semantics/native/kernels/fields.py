@@ -7,10 +7,10 @@ structs). All but numbers are stored as addresses. A kernel accesses a field as 
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar
 
 from conclave.base.annotations import own_annotations
-from conclave.base.lazy_dataclass import dataclass
 
 if TYPE_CHECKING:
     import numpy as np

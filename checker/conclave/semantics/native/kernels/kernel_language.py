@@ -18,9 +18,8 @@ Arithmetic wraps around. ``>>`` is arithmetic for ``int`` and logical for ``Word
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any, ClassVar, TypeAlias, TypeVar
-
-from conclave.base.lazy_dataclass import dataclass
 
 Word: TypeAlias = int
 """An unsigned 64-bit integer."""

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
 from llvmlite import binding
-
-from conclave.base.lazy_dataclass import dataclass
 
 
 @dataclass(frozen=True)
