@@ -8,11 +8,13 @@ import pytest
 from conclave import Model, check
 from conclave.base.errors import Disabled
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.engines.search.exploration import explore
 from conclave.engines.search.tabled import Tabulation
 from conclave.semantics.compiler import chosen_elements
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
 from tests.generation.examples import batches
 from tests.language.snippets import load_class
 
@@ -130,3 +132,36 @@ def test_against_all_values(seeds, monkeypatch):
         assert table.advance(math.inf)
         for state, live in table._live.items():
             assert live == [step for step in plain.steps(state) if type(plain.obstacle(state, step)) is not Disabled]
+
+
+BOARD = """
+from conclave import *
+class Board(Model):
+    notes = Var(Bag(Range(64), most=4), initial={initial})
+    seen = Var(Range(64))
+{rules}
+"""
+PIN = """
+    @rule
+    def pin(self):
+        when(len(self.notes) < 4)
+        self.notes.add(1)
+"""
+READ = """
+    @rule(note=Range(64))
+    def read(self, note):
+        when(note in self.notes and self.seen == 0)
+        self.seen = note
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("initial", [(), (2,), (63,), (62, 63)], ids=str)
+@pytest.mark.parametrize("rules", [PIN + READ, READ + PIN], ids=["pin first", "read first"])
+def test_sleep_sets_know_all_slots(initial, rules, monkeypatch):
+    """The slot of an element that stays the highest is a constant, so its instance depends on no other step."""
+    monkeypatch.setenv(LOW_THRESHOLDS, "1")
+    model = load_class(BOARD.format(initial=initial, rules=rules))()
+    table = Tabulation(model, []).table
+    assert table.advance(math.inf)
+    assert explore(Request(model, "board", (), 1 << 26, threads=1)).search.states == len(table.states)

@@ -26,6 +26,7 @@ Any order is sound. A good one has many pairs x < y in which x left-commutes wit
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
@@ -73,7 +74,7 @@ class Footprint:
         return not shared & ~(self.pushes & other.pops)
 
     def merge(self, other: Footprint) -> Footprint:
-        """Return a footprint that covers these labels and the following ones of ``other``."""
+        """Return a footprint that covers these labels and those of ``other``, which are the same or follow them."""
         # A queue stays in ``pushes`` only if neither side uses it in another way; likewise for ``pops``.
         no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
         no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
@@ -84,7 +85,7 @@ class Footprint:
         pops = (self.pops | other.pops) & ~no_pop
 
         count = other.first + other.count - self.first
-        return Footprint(first=self.first, count=count, reads=reads, writes=writes, pushes=pushes, pops=pops)
+        return Footprint(self.first, count, reads, writes, pushes, pops, self.is_raw or other.is_raw)
 
 
 @dataclass(frozen=True)
@@ -101,10 +102,12 @@ class SleepSetGroups:
 
 def footprints_of(system: TransitionSystem, may_be_raw: bool = False) -> list[Footprint]:
     """Return a footprint for each block of labels. Only a ``MemorySearch`` of its own can use raw ones."""
-    by_first = {instance.label: instance for instance in system.instances}
-    blocks = [block for block in system.blocks if block.first in by_first]  # the others are never enabled
     may_be_raw &= system.labels <= MAX_MARKED_LABELS
-    return [_footprint(by_first[block.first], block.first, block.count, may_be_raw) for block in blocks]
+    by_first: defaultdict[int, list[Footprint]] = defaultdict(list)
+    for instance in system.instances:  # a block has one for each slot of a bag, and none if it is never enabled
+        block = system.block_of(instance.label)
+        by_first[block.first].append(_footprint(instance, block.first, block.count, may_be_raw))
+    return [reduce(Footprint.merge, by_first[first]) for first in sorted(by_first)]
 
 
 def concurrency_of(footprints: Sequence[Footprint]) -> float:
