@@ -253,3 +253,39 @@ def test_election_with_durations(bug: str) -> None:
     assert verdicts(some) == verdicts(whole)
     assert str(some.verdict("recovery").failover) == str(whole.verdict("recovery").failover)
     assert some.figures.representatives and not any(ONE_BY_ONE in note for note in some.notes)
+
+
+CAROUSEL = """
+from functools import reduce
+from itertools import *
+from operator import or_
+from conclave import *
+class Carousel(Model):
+    Node = Range(3)
+    seat = Map(Node, Range(3), initial=Permutations)
+    phase = Var(Range(3))
+
+    @rule
+    def turn(self):
+        self.phase = (self.phase + 1) % 3
+        for i in self.Node:
+            self.seat[i] = (self.seat[i] + 1) % 3
+
+    def agree(self, i, j):
+        return self.phase != {phase} or self.seat[i] == self.seat[j]
+
+    @temporal
+    def some_pair_agrees(self):
+        pairs = {pairs}(range(3), 2)
+        return reduce(or_, [eventually_always(atom(Carousel.agree, arguments=pair)) for pair in pairs])
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("phase", range(3))
+@pytest.mark.parametrize("pairs", ["combinations", "permutations"])
+def test_goals_that_mean_the_same(phase: int, pairs: str) -> None:
+    """``agree(0, 1)`` and ``agree(1, 0)`` have the same image. No two nodes ever share a seat."""
+    model = load_class(CAROUSEL.format(phase=phase, pairs=pairs))()
+    run = run_engine(Request(model, "model", (), MEMORY, threads=1))
+    assert run.verdict("some_pair_agrees").outcome is Outcome.VIOLATED

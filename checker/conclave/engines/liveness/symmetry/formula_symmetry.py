@@ -53,11 +53,14 @@ class FormulaSymmetry:
         return all(_canonical_key(formula, images) == _canonical_key(formula, None) for images in self._images)
 
     def images_of(self, formulas: Sequence[Formula]) -> list[list[int]] | None:
-        """Return how each symmetry permutes ``formulas``, as indices, or None if an image is not among them."""
+        """Return how each symmetry permutes ``formulas``, as indices, or None if one does not.
+
+        Equivalent formulas may get the same image. No run would then seem to satisfy the one that is left out.
+        """
         self.register(*formulas)
         originals = [_canonical_key(formula, None) for formula in formulas]
         renamed = [[_canonical_key(formula, images) for formula in formulas] for images in self._images]
-        if not all(key in originals for keys in renamed for key in keys):
+        if len(set(originals)) < len(originals) or any(set(keys) != set(originals) for keys in renamed):
             return None
         return [[originals.index(key) for key in keys] for keys in renamed]
 
