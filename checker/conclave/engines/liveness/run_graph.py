@@ -404,9 +404,9 @@ def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
 
 def _ticks_in_each_cycle(graph: StateGraph, system: TransitionSystem) -> bool:
     is_instant = np.array([not (is_tick(rule) or rule in HORIZONS) for rule in system.rules])
-    whole = Graph.from_arrays(graph.offsets, graph.targets, graph.labels, graph.initial)
-    instant = whole.restricted(whole.labeled(np.repeat(is_instant, np.diff(system.rule_start))))
-    return not has_cycle(instant.offsets, instant.targets, np.zeros(whole.states, np.int32))
+    followed = np.repeat(is_instant, np.diff(system.rule_start))
+    everywhere = np.zeros(graph.offsets.size - 1, np.int32)
+    return not trim(graph.offsets, graph.targets, everywhere, (graph.labels, followed)).core.any()
 
 
 def memory_after_graph(states: int, transitions: int, used: int, memory: int) -> int:

@@ -10,8 +10,9 @@ import pytest
 from hypothesis import given, note
 
 from conclave.engines.liveness.graph.csr import Graph, Int32Array
+from conclave.engines.liveness.graph.scc import trim
 from conclave.engines.liveness.ltl import emptiness
-from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs, trim_acyclic
+from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
 from tests.engines.liveness.generate import fairness_of, graph_of, graphs, random_case
 from tests.engines.liveness.oracle import Case
 from tests.generation.drawing import randoms, seeded
@@ -63,9 +64,8 @@ def test_trimming_keeps_the_vertices_reachable_from_cycles(case: Case, rng: Rand
     on_cycles = {node for part in networkx.strongly_connected_components(whole) for node in part if len(part) > 1}
     on_cycles |= set(networkx.nodes_with_selfloops(whole))
     expected = on_cycles.union(*(networkx.descendants(whole, node) for node in on_cycles))
-    left, which = trim_acyclic(arena, region)
+    which = trim(arena.offsets, arena.targets, region).core
     assert set(np.flatnonzero(which).tolist()) == expected
-    assert left == len(expected)
 
 
 def test_in_degree_overflow() -> None:
@@ -75,5 +75,5 @@ def test_in_degree_overflow() -> None:
     )
     arena = Arena.from_graph(graph, fairness_of(random_case(Random(0), fair=False)))
     region = np.zeros(graph.states, np.int32)
-    assert trim_acyclic(arena, region)[0] == 0
+    assert not trim(arena.offsets, arena.targets, region).core.any()
     assert found(arena, region) == {frozenset([hub + 1])}

@@ -16,7 +16,7 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.engines.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.engines.liveness.graph.csr import NO_STEP, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_scc import classify_components
@@ -105,7 +105,8 @@ class FairSccs:
 
 def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
     """Return all fair SCCs that are reachable from ``roots`` without leaving the root's region."""
-    core_size, on_cycles = trim_acyclic(arena, region)
+    on_cycles = trim(arena.offsets, arena.targets, region).core
+    core_size = np.count_nonzero(on_cycles)
     terminals = accepting_terminals(arena, region)
     if core_size == 0 and not terminals.size:
         return FairSccs(EMPTY, np.zeros(1, np.int64))
@@ -162,12 +163,6 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
         vertices.append(fair[:members].copy())
         sizes.append(fair_sizes[: counts[1]].copy())
     return FairSccs(np.concatenate(vertices), np.cumsum(np.concatenate(sizes)))
-
-
-def trim_acyclic(arena: Arena, region: Int32Array) -> tuple[int, BoolArray]:
-    """Return the number and the mask of the vertices in ``region`` that a cycle can reach."""
-    core = trim(arena.offsets, arena.targets, region).core
-    return int(np.count_nonzero(core)), core
 
 
 def accepting_terminals(arena: Arena, region: Int32Array) -> Int64Array:

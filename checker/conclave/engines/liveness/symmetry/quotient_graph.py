@@ -1,8 +1,8 @@
 """Decides temporal formulas on the quotient graph, whose states are the representatives of symmetry orbits.
 
 A symmetric CTL formula has the same value throughout an orbit, and needs no fairness. An LTL formula is decided if its
-violations have a common shape, with fairness tracked through permutations (``symmetric_fairness.py``). All other
-formulas need the full graph.
+violations have a common shape, with fairness tracked through permutations (``symmetric_fairness.py``). Other
+formulas need the full graph, unless only runs into the sink can violate them.
 """
 
 from __future__ import annotations

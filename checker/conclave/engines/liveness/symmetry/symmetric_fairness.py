@@ -29,9 +29,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array, edges_from
-from conclave.engines.liveness.graph.scc import Sccs, find_sccs
+from conclave.engines.liveness.graph.scc import Sccs, find_sccs, trim
 from conclave.engines.liveness.graph.shortest_paths import breadth_first
-from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
+from conclave.engines.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals
 from conclave.engines.search.symmetry.group import Permutation
 
 Permutations = NDArray[np.uint8]
@@ -78,16 +78,16 @@ class ThreadAnalysis:
     def fair_sccs(self, region: Int32Array, roots: Int64Array) -> AnnotatedFairSccs:
         """Return all fair SCCs that are reachable from ``roots`` without leaving the root's region."""
         arena = self.arena
-        core_size, on_cycles = trim_acyclic(arena, region)
+        core = trim(arena.offsets, arena.targets, region).core
         terminals = accepting_terminals(arena, region)
-        if terminals.size or core_size > 0:
+        if terminals.size or core.any():
             is_reached = breadth_first(arena.offsets, arena.targets, region, roots).depth >= 0
             terminals = terminals[is_reached[terminals]]
-            if core_size > 0:
-                roots = np.flatnonzero(on_cycles & is_reached)
+            core &= is_reached
 
         sccs: list[AnnotatedScc] = []
-        while core_size != 0 and roots.size:
+        roots = np.flatnonzero(core)
+        while roots.size:
             fair, region = _CyclicSccs(self, find_sccs(arena.offsets, arena.targets, region, roots)).classify()
             sccs += fair
             roots = np.flatnonzero(region >= 0)

@@ -124,7 +124,7 @@ class NormalTerms(Terms):
         if queue not in self.renamed_queues:
             return super().item(queue, index)
         original, rename = self.renamed_queues[queue]
-        return rename(self.item(original, index))
+        return rename(self.item(original, index))  # beyond the length, an item is unspecified
 
     def _blank(self, queue: Expr) -> Expr:
         """Return a queue of the same length that does not depend on how elements are renamed."""
