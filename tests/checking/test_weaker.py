@@ -1,13 +1,13 @@
 """An unknown names the strongest answers with fewer nodes or faults."""
 
 from itertools import product
+from unittest.mock import patch
 
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking import weaker
-from conclave.checking.plan import follow_plan
-from conclave.checking.run_engine import dispatch
+from conclave.checking.run_engine import dispatch, run_engine
 from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.as_json import verdict_as_dict
 from conclave.semantics.requests.progress import Progress
@@ -39,7 +39,7 @@ def patience(monkeypatch):
     monkeypatch.setattr(weaker, "_SECONDS_AFTERWARDS", 600)
 
 
-def checked(claim, fits, seconds=None):
+def checked(claim, fits, seconds=None, members="", engine="explorer"):
     """Return the result on a machine that has memory only for the configurations that ``fits`` accepts."""
 
     def ask(request, engine):
@@ -49,8 +49,9 @@ def checked(claim, fits, seconds=None):
             return dispatch(request, engine)
         return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory"))
 
-    model = define(SOURCE.format(claim=claim))["Slips"]()
-    return follow_plan(Request(model, deadline=Deadline(seconds), is_single=True), "explorer", ask)
+    model = define(f"{SOURCE.format(claim=claim)}\nclass Variant(Slips):\n{members or '    pass'}")["Variant"]()
+    with patch("conclave.checking.run_engine.dispatch", ask):
+        return run_engine(Request(model, deadline=Deadline(seconds), is_single=True), engine)
 
 
 @pytest.mark.parametrize(("nodes", "faults"), [*product((3, 4), (0, 1))])
@@ -87,12 +88,28 @@ def test_none_is_asked_if_the_check_ends_in_time(monkeypatch):
 
 @pytest.mark.soundness
 def test_a_smaller_configuration_has_competing_candidates_too():
-    def ask(request, engine):
-        if request.model.n == 3:
-            return dispatch(request, engine)
-        return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory"))
+    members = '    slips = Param(0)\n    __rivals__ = {"slips": 1}'
+    verdict = checked("self.slipped < 1", lambda n, slips: n == 3, members=members, engine="auto").verdict("claim")
+    assert verdict.outcome is Outcome.VIOLATED or describe_weaker(verdict.weaker) == "violated with n=3"
 
-    source = SOURCE.format(claim="self.slipped < 1").replace("Param(2)", 'Param(0)\n    __rivals__ = {"slips": 1}')
-    result = follow_plan(Request(define(source)["Slips"](n=4), is_single=True), "auto", ask)
-    assert not any(answer.holds for answer in result.verdict("claim").weaker)
-    assert result.violated or result.verdict("claim").weaker
+
+CROWDED = """
+    net = Network(Range(2), carries=bool)
+
+    @timeout(after=1)
+    def beat(self):
+        within(self.net.count(0, 1) < 1)
+        self.net.send(0, 1, True)
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        pass
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.middle
+def test_no_answer_is_named_that_its_own_check_withholds():
+    assert not checked("self.slipped < 3", lambda n, slips: True, members=CROWDED).holds
+    verdict = checked("self.slipped < 3", lambda n, slips: n == 3, members=CROWDED).verdict("claim")
+    assert [answer.parameters for answer in verdict.weaker] == [{"n": 3, "slow_links": 0}]

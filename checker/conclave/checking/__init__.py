@@ -17,8 +17,9 @@ plan covers. A check goes this way:
 
 ``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
 
-A slow machine may say *unknown* where a fast one has a verdict. Its speed has three further effects:
+A slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
+* It decides which trials of advice finish, and which weaker answers an *unknown* gets.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
   (``adapters/every_n/small_instances.py``).

@@ -61,8 +61,9 @@ class Question(NamedTuple):
     start_ahead: Callable[[Check, Run], None] | None = None
 
 
-def follow_plan(request: Request, engine: str, ask: Ask) -> Run:
-    weaker = WeakerQuestions(request, lambda smaller: follow_plan(smaller, engine, ask))
+def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
+    """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
+    weaker = WeakerQuestions(request, lambda smaller: run_check(smaller, engine))
     with Background(request) as background, closing(weaker), reusing_systems():
         check = Check(request, engine, ask, background, weaker)
         if _has_bounds_to_pass(check) and engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon

@@ -1,6 +1,6 @@
 """The entry point to all engines: takes a request to its final verdicts.
 
-``run_engine`` validates the options, asks the questions of ``plan.py``, and adds notes and warnings to the answer.
+``run_engine`` validates the options, asks the questions of ``plan.py``, and adds limits, assumptions and notes.
 ``dispatch`` asks a single question, with larger sizes after each overflow.
 """
 
@@ -40,7 +40,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
     with watching_compiler(request.model) as compiled:
-        result = call_on_large_stack(partial(follow_plan, request, name, dispatch))
+        result = call_on_large_stack(partial(follow_plan, request, name, dispatch, run_engine))
 
     result = _add_hints(result)
     result = with_credits(share_counterexamples(request, result))

@@ -4,7 +4,7 @@ Start with ``suggestion.py``. ``timing.py``, ``bounds.py`` and ``claims.py`` mak
 ``terms.py`` guesses ``term_of``; ``views.py`` reads the run for them. ``advise.py`` lists these functions, has
 ``trials.py`` check the changed models, and words the results.
 
-Only ``conclave run`` and ``check`` ask for advice, so suites and grids do not pay for it.
+Only ``conclave run`` and the function ``check`` ask for advice, so suites and grids do not pay for it.
 
 Advice must hide no bug: if it weakens a check, it comes last and says what it gives up.
 ``tests/checking/hints/test_advice.py`` follows each piece of advice to the letter.

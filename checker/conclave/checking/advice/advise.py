@@ -9,6 +9,7 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.advice import bounds, claims, terms, timing
 from conclave.checking.advice.suggestion import Price, Suggestion
 from conclave.checking.advice.trials import Finding, Trial, run_trials
+from conclave.language.classes.bytecode import is_user_class
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -61,7 +62,7 @@ def _failures(result: Run) -> list[Verdict]:
 def _trials(request: Request, result: Run) -> Iterator[Trial]:
     """Yield the first suggestion of each kind, for all the verdicts that call for one."""
     sized = replace(request, model=result.model)
-    is_editable = Traits.of(result.model).has_editable_rules and not claims.is_shipped(result.model)
+    is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
     for suggest in (*_FOR_ALL_SUBJECTS, *(_FOR_OWN_RULES if is_editable else ())):
         made: list[tuple[Suggestion, Verdict]] = []
         for verdict in _failures(result):

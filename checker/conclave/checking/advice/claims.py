@@ -8,8 +8,8 @@ from conclave.checking.advice.views import lasting_states, leaders_in, misses_ma
 from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
-from conclave.language.model import Model
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import (
@@ -25,10 +25,6 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 PROGRESS = ("agreement", "no stuck state", "termination", "recovery", "no dead end")
 """The properties that demand nothing while ``can_elect`` is false."""
-
-
-def is_shipped(model: Model) -> bool:
-    return type(model).__module__.startswith("conclave.")
 
 
 def ignore_bad_luck(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -121,7 +117,7 @@ def take_turns(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggesti
 
 def disclaim_recovery(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     model = result.model
-    if isinstance(model, Election) and not is_shipped(model) and _may_excuse_recovery(result, verdict, trace):
+    if isinstance(model, Election) and is_user_class(type(model)) and _may_excuse_recovery(result, verdict, trace):
         text = f"if the algorithm is not meant to recover, {_how_to_disclaim(model)}; that stops checking recovery"
         yield Suggestion(text, price=Price.DROPPED_PROPERTY)
 

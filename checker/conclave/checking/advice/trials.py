@@ -91,8 +91,7 @@ class Trial:
     def _fewer_faults(self, changed: Model) -> Variant:
         counts = Counter[str]()
         for verdict in self.failed:
-            if verdict.trace is None:
-                return Variant()
+            assert verdict.trace is not None
             trace = verdict.trace
             counts |= count_faults(trace)
         budgets = limited_to(counts, trace, self.failed[0].property).budgets

@@ -145,7 +145,6 @@ def proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
 def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budget: int) -> bool:
     """A bound may end the loop, too, unless the counted copy has a proof with the same early timeouts."""
     is_cut = any(limit.kind is LimitKind.WITHIN for proof in proofs for limit in proof.limits)
-    is_cut |= result.counted is not None and any(proof.horizon for proof in proofs)  # a spread stands for the bound
     if request.is_bounded or not is_cut:
         return True
     counted = [result.holding_with_counters.get(proof.property, proof) for proof in proofs]

@@ -6,9 +6,10 @@ from contextlib import suppress
 from dataclasses import replace
 from inspect import iscode
 
-from conclave.base.deadline import Deadline, GaveUp
+from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, FailedComputation
 from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NODES, MAX_STATES
+from conclave.checking.asking.follow_up import with_grace
 from conclave.checking.run_engine import dispatch
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.model import Model
@@ -21,8 +22,6 @@ from conclave.semantics.results.verdict import Outcome, Verdict
 _SAMPLED_SIZES = (3, MAX_NODES, 5, 8)
 """A model with assertions gets random runs with these numbers of nodes, unless they are searched completely."""
 _RUNS = 500
-_GRACE_SECONDS = 2.0
-"""Time for these searches if other properties have used up the time limit."""
 
 
 def find_model_error(request: Request) -> Verdict | None:
@@ -40,8 +39,7 @@ def find_failed_assertion(request: Request) -> Verdict | None:
 
 
 def _errors(request: Request) -> Iterator[tuple[int, Verdict]]:
-    remaining = request.deadline.remaining
-    deadline = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
+    deadline = with_grace(request.deadline)
     search = Request(request.model, request.name, [NO_MODEL_ERROR.name], request.memory, deadline, threads=1)
     has_assertions = bool(_raising_lines(request.model))
 
