@@ -83,11 +83,13 @@ class Discreet(Secretive):
         return False
 
 
+@pytest.mark.usefixtures("trials")
 def test_leaders_without_followers() -> None:
-    assert notes(Secretive) == [
-        "no node ever follows another one: leader_of(i) is only i or None. If leaders do not announce themselves, "
-        "let announces() return False; that stops checking that the other nodes learn of the leader"
-    ]
+    assert check(Secretive, n=2).notes[-1] == (
+        "no node follows another one in this run: leader_of(i) is only i or None. If leaders do not announce "
+        "themselves, let announces() return False; that stops checking that the other nodes learn of the leader. "
+        "Tried: with that, recovery holds"
+    )
     assert notes(Secretive, properties="uniqueness") == notes(Discreet) == []
 
 

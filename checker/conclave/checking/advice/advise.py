@@ -26,6 +26,7 @@ _FOR_ALL_SUBJECTS = (
 _FOR_OWN_RULES = (
     bounds.widen_spread,
     timing.break_ties,
+    timing.name_repeated_durations,
     timing.give_durations,
     timing.declare_timeouts,
     timing.restart_timers,
@@ -36,6 +37,7 @@ _FOR_OWN_RULES = (
     claims.need_majority,
     bounds.declare_bound,
     terms.declare_term,
+    claims.lead_silently,
     claims.take_turns,
 )
 _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")

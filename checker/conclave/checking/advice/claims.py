@@ -2,9 +2,17 @@
 
 import re
 from collections.abc import Iterator
+from itertools import chain
 
 from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.advice.views import lasting_states, leaders_in, misses_majority, most_lasting_leaders
+from conclave.checking.advice.views import (
+    faultless_run,
+    lasting_states,
+    leaders_in,
+    misses_majority,
+    most_lasting_leaders,
+    view,
+)
 from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
@@ -101,6 +109,23 @@ def need_majority(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugge
     definition = "def can_elect(self): return self.majority_is_up()"
     text = f"{problem}. If the algorithm needs one, write {definition}; that stops checking progress without it"
     yield Suggestion(text, Variant(definition=definition), price=Price.WEAKER_PROPERTY)
+
+
+def lead_silently(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    """Find a lasting leader that no node ever follows, not even in a run without faults."""
+    model = result.model
+    if not isinstance(model, Election) or type(model).leader_of is Election.leader_of or not model.announces():
+        return
+    if verdict.property not in PROGRESS or most_lasting_leaders(trace) != 1:
+        return
+
+    states = chain(trace.states, (state for _, _, state in faultless_run(trace, trace.initial)))
+    if all(view(trace, state, "leader_of", i) in (i, None) for state in states for i in trace.nodes):
+        text = (
+            "no node follows another one in this run: leader_of(i) is only i or None. If leaders do not announce "
+            "themselves, let announces() return False; that stops checking that the other nodes learn of the leader"
+        )
+        yield Suggestion(text, Variant(definition="def announces(self): return False"), price=Price.WEAKER_PROPERTY)
 
 
 def take_turns(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

@@ -85,6 +85,20 @@ def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggesti
         yield Suggestion(text, change, is_guess=most_lasting_leaders(trace) > 0)
 
 
+def name_repeated_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
+    """Find candidates that block each other without a tie, although they can still elect a leader."""
+    if not _loop(trace) or clock_of(trace.model) is None or most_lasting_leaders(trace):
+        return
+    run = TimedRun(trace)
+    expiries = run.random_expiries()
+    if len({step.actor for step in expiries}) > 1 and run.reaches_leader():
+        names = join_with_and(sorted({step.rule.method for step in expiries}))
+        yield Suggestion(
+            f"the loop repeats the same durations of {names} forever, and another run from there elects a leader. "
+            "random=True rules out only endless ties, not candidates that block each other in turn"
+        )
+
+
 def give_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     """Only the author knows the durations, so the trial is of an example."""
     model = result.model
@@ -237,7 +251,14 @@ def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
         f"if the algorithm is synchronous by design, add {budget}=0 to the command; that stops checking late "
         "messages, which a real network has"
     )
+    traces = (found.trace for found in result.violated.values() if found.trace is not None)
+    if any(count_faults(other)[budget] and _has_lasting_split(other) for other in traces):
+        text += ", and hides a run in which two nodes lead forever"
     yield Suggestion(text, Variant(((budget, 0),)), f"{budget}=0", Price.ASSUMPTION)
+
+
+def _has_lasting_split(trace: Trace) -> bool:
+    return trace.loop_start is not None and all(len(leaders_in(trace, state)) > 1 for state in lasting_states(trace))
 
 
 def assume_urgency(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

@@ -7,10 +7,8 @@ from typing import Any
 
 from conclave.language.data.types import Plain
 from conclave.language.model import State
-from conclave.language.rules import RuleKind
-from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
-from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.traces.trace import Trace
 
 _SAMPLED_STEPS = 60
@@ -43,12 +41,7 @@ def most_lasting_leaders(trace: Trace) -> int:
 def faultless_run(trace: Trace, start: State) -> Iterator[tuple[State, StepOutcome, State]]:
     """Yield the steps of a short random run, each between its two states."""
     interpreter = Interpreter(trace.model)
-    faults = {rule.name for rule in trace.model.rules if rule.kind is RuleKind.FAULT}
-
-    def perform(state: State, step: Step) -> StepOutcome | None:
-        return None if step.rule in faults else interpreter.perform(state, step)
-
-    for state, outcome in islice(random_run(interpreter, start, Random(0), perform), _SAMPLED_STEPS):
+    for state, outcome in islice(run_without_faults(interpreter, start, Random(0)), _SAMPLED_STEPS):
         if outcome is not None and outcome.state is not None:
             yield state, outcome, outcome.state
 

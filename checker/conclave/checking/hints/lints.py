@@ -15,7 +15,6 @@ from conclave.language.data.domains import Among, Map
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import MapType
 from conclave.language.diagnostics.remedies import node_type_in
-from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule
@@ -25,7 +24,6 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.scope_text import belongs_to_environment, early_timeouts_suffix
 from conclave.semantics.results.verdict import RuleStatistics
 
-_FOLLOWER_PROPERTIES = {"agreement", "no stuck state", "recovery", "no dead end"}
 """Properties that are violated or vacuous if no node follows the leader."""
 
 _EDGE_SAMPLES = 12
@@ -62,7 +60,6 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
 
     yield from _faults_without_super(exploration.model)
     yield from vacuous_invariants(exploration)
-    yield from _missing_followers(exploration)
     actorless = [rule for rule in rules.values() if _lacks_actor(rule, type(exploration.model))]
     yield from _steps_of_crashed_nodes(actorless, exploration)
 
@@ -185,35 +182,6 @@ def _with_actor(name: str, model: Model) -> str:
     node = node_type_in(author) if hasattr(author, "Node") else "Crashes.Node"
     parameters = [f"{actor}={node}", *(f"{other}=..." for other in taken)]
     return f"@rule({', '.join(parameters)})"
-
-
-def _missing_followers(exploration: Exploration) -> Iterator[str]:
-    """Warn if ``leader_of`` never names another node although the model says that leaders announce themselves."""
-    model = exploration.model
-    chosen = exploration.request.selection
-    checked = {prop.name for prop in chosen.states} | {prop.name for prop, _ in chosen.temporal}
-    is_asked = bool(checked & _FOLLOWER_PROPERTIES)
-    if not (is_asked and isinstance(model, Election) and len(model.Node) > 1 and model.announces()):
-        return
-    if type(model).leader_of is Election.leader_of:
-        return
-
-    source = source_of(type(model).leader_of)
-    returned = [node.value for node in source.nodes if isinstance(node, ast.Return)]
-    texts = {ast.unparse(value) for expr in returned for value in _alternatives(expr)}
-    if texts == {source.parameters[1], "None"}:
-        yield (
-            f"no node ever follows another one: leader_of({source.parameters[1]}) is only "
-            f"{source.parameters[1]} or None. If leaders do not announce themselves, let announces() return False; "
-            "that stops checking that the other nodes learn of the leader"
-        )
-
-
-def _alternatives(returned: ast.expr | None) -> Iterator[ast.expr]:
-    if isinstance(returned, ast.IfExp):
-        yield from (*_alternatives(returned.body), *_alternatives(returned.orelse))
-    else:
-        yield returned or ast.Constant(None)
 
 
 def vacuous_invariants(exploration: Exploration) -> Iterator[str]:

@@ -86,7 +86,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
             f"@timeout(..., after=...). {remedy}"
         )
 
-    prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
+    prefix = f"after {_format_steps(pump.prefix)}, the loop " if pump.prefix else ""
     return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
 
 

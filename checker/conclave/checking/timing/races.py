@@ -6,7 +6,8 @@ beats a message, or several that expire in lockstep.
 
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import combinations
+from itertools import combinations, islice
+from random import Random
 
 from conclave.base.errors import ModelFault
 from conclave.checking.timing.unordered import is_heartbeat
@@ -18,9 +19,13 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import node_name
+
+_SAMPLED_RUNS = 4
+_SAMPLED_STEPS = 40
 
 
 def describe_race(trace: Trace) -> str:
@@ -57,7 +62,9 @@ class TimedRun:
             leader = node_name(self._model, followed)
             yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
         if self._is_leaderless_loop():
-            yield from self._endless_restarts()
+            restart = next(self._endless_restarts(), "")
+            if restart and self.reaches_leader():  # otherwise no timing may help
+                yield restart
 
     def _leaders(self, state: State) -> list[Plain]:
         if not isinstance(self._model, Election):
@@ -148,6 +155,15 @@ class TimedRun:
             is_close = min(distance, period - distance) <= self._clock.latency * self._clock.resolution
             if is_close and first.actor != second.actor:
                 yield first, second
+
+    def random_expiries(self) -> list[TraceStep]:
+        return [step for step, timer in self._expiries if self._moment(step.before).is_random(timer)]
+
+    def reaches_leader(self) -> bool:
+        """Return whether one of a few random runs without faults leads from the loop to a leader."""
+        start = self._loop[0].before
+        runs = (run_without_faults(self._interpreter, start, Random(seed)) for seed in range(_SAMPLED_RUNS))
+        return any(self._leaders(state) for run in runs for state, _ in islice(run, _SAMPLED_STEPS))
 
     def ranges_against_ties(self) -> dict[str, tuple[int, int]]:
         """Return a range wider than the latency for each timeout whose ties chance does not end."""

@@ -1,4 +1,4 @@
-"""Detects models that override a step or hook of the environment, and warns if it looks like a name clash."""
+"""Detects models that override a step, hook or variable of the environment, and warns if it looks like a name clash."""
 
 import linecache
 import re
@@ -84,6 +84,8 @@ def suppressed_steps(cls: type) -> list[Replacement]:
 
 def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
     """Warn about each override of the environment that may be accidental."""
+    yield from variable_clashes(cls).values()
+
     warned = set()
     for replacement in _suppressed_methods(cls):
         if not replacement.is_intentional:
@@ -100,6 +102,26 @@ def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
                 "rename it, or mark it with @override if that is meant",
                 replacement.position,
             )
+
+
+def variable_clashes(cls: Any) -> dict[str, ModelWarning]:
+    """Return a warning for each variable of the environment that the model declares again, and uses."""
+    owners = [base for base in cls.__mro__ if is_user_class(base)]
+    declared = {name: owner for owner in reversed(owners) for name in vars(owner) if name in cls.declared_variables}
+    clashes = {}
+    for environment in filter(is_environment_class, cls.__mro__):
+        for name, owner in declared.items():
+            if not isinstance(vars(environment).get(name), Domain) or is_withdrawn(cls, environment, name):
+                continue
+            is_used = any(name in names_in(function.__code__) for function in functions_of(owners))
+            if is_used and not is_explicit_override(owner, name):
+                clashes[name] = ModelWarning(
+                    OVERRIDE_WARNING,
+                    f"{name} replaces the variable {environment.__name__}.{name}, which the environment also uses",
+                    f"rename it, or write {name} = override(...) if that is meant",
+                    member_position(owner, name),
+                )
+    return clashes
 
 
 def _suppression_warning(replacement: Replacement) -> ModelWarning:

@@ -1,5 +1,7 @@
 """Static checks when a model is loaded. They cover every function reachable from its rules and properties."""
 
+import linecache
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -8,6 +10,7 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import is_environment_class
+from conclave.language.classes.overriding import variable_clashes
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.crashes import Crashes
@@ -104,10 +107,17 @@ def blame_model(model: Model) -> Iterator[None]:
         yield
     except ModelMistake as mistake:
         position = mistake.position
-        model_position = class_position(type(model))
-        if position is None or model_position is None or not is_environment_file(position.file):
+        if position is None or not is_environment_file(position.file):
             raise
 
+        line = linecache.getline(position.file, position.line)
+        for name, clash in variable_clashes(type(model)).items():
+            if re.search(rf"\.{name}\b", line):
+                raise ModelMistake(clash.problem, "rename it", clash.position) from None
+
+        model_position = class_position(type(model))
+        if model_position is None:
+            raise
         expression = expression_at(position)
         location = f", in {expression} (line {position.line} of {Path(position.file).name})" if expression else ""
         raise ModelMistake(mistake.problem + location, mistake.remedy, model_position) from None

@@ -8,11 +8,23 @@ from collections.abc import Callable, Iterator
 from random import Random
 
 from conclave.language.model import State
+from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 
 _WEIGHT_DECADES = 1.5
 """The weight of a rule is at most this many powers of ten above or below 1."""
+
+
+def run_without_faults(
+    interpreter: Interpreter, start: State, random: Random
+) -> Iterator[tuple[State, StepOutcome | None]]:
+    faults = {rule.name for rule in interpreter.model.rules if rule.kind is RuleKind.FAULT}
+
+    def perform(state: State, step: Step) -> StepOutcome | None:
+        return None if step.rule in faults else interpreter.perform(state, step)
+
+    return random_run(interpreter, start, random, perform)
 
 
 def random_run(
