@@ -1,4 +1,8 @@
-"""Detects models that override a step, hook or variable of the environment, and warns if it looks like a name clash."""
+"""Detects models that override a step, hook or variable of the environment, and warns if it looks like a name clash.
+
+A model shares one namespace with the faults that it inherits. A name of its own, such as ``pause`` or ``suspected``,
+can thus change what a fault does. ``override`` says that this is meant.
+"""
 
 import linecache
 import re
