@@ -155,3 +155,18 @@ def test_a_trial_names_its_early_timeouts():
     """The check of the edited model allows any number, and may find a violation with more."""
     advice = advice_on("random=True", explore(TIES.format(wins="True")))
     assert advice.endswith("with that and early_timeouts=1, termination holds")
+
+
+def test_a_trial_names_a_bound_that_stops_time():
+    body = """
+    net = Network(Node, carries=bool)
+    @timeout(after=1)
+    def beat(self):
+        within(self.net.count(0, 1) < 1)
+        self.net.send(0, 1, True)
+    @receive(net)
+    def hear(self, i, sender, message):
+        pass
+"""
+    advice = advice_on("takes_turns", explore(RESTLESS + body, properties="recovery"))
+    assert "no message later than the bound on its link allows" in advice

@@ -23,10 +23,13 @@ from conclave.checking.shrinking.variants import Variant
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
+_NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, AssumptionKind.PROMPT)
+"""The parameters, ``random=True`` and ``prompt=True`` state these."""
 
 
 @dataclass(frozen=True)
@@ -121,6 +124,9 @@ class Trial:
         limit = " up to the horizon" if any(verdict.horizon for verdict in holding) else ""
         if any(verdict.is_almost_sure for verdict in holding):
             limit = f" with probability 1{limit}"
+        assumed = (one for verdict in holding for one in verdict.assumptions if one.kind not in _NAMED_BY_ADVICE)
+        if conditions := dict.fromkeys(one.condition for one in assumed if one.condition):
+            limit += f" in runs with {join_with_and(conditions)}"
         if vacuous := [verdict.property for verdict in holding if verdict.vacuous]:
             limit += f" ({join_with_and(vacuous)} vacuously)"
         return f"with {join_with_and([suggestion.label, *assignments])}, {names} {verb}{limit}"

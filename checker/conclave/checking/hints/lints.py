@@ -24,8 +24,6 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.scope_text import belongs_to_environment, early_timeouts_suffix
 from conclave.semantics.results.verdict import RuleStatistics
 
-"""Properties that are violated or vacuous if no node follows the leader."""
-
 _EDGE_SAMPLES = 12
 """Number of first and of last states searched for self-loops. Few suffice: an unguarded rule is always enabled."""
 
