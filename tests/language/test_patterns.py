@@ -49,7 +49,9 @@ def of_pattern(pattern: Pattern) -> f.Formula:
 
 def of_shape(shape: FormulaShape) -> f.Formula:
     first = shape.first if shape.trigger is None else f.TRUE  # as the search reads it
-    return meaning(first, shape.trigger, shape.hold, map(f.always_eventually, shape.recur))
+    in_the_end = map(f.eventually_always, [shape.lasting, *(~step for step in shape.ceasing)])
+    never = (f.always(~step) for step in shape.forbidden)
+    return meaning(first, shape.trigger, shape.hold, [*map(f.always_eventually, shape.recur), *in_the_end, *never])
 
 
 def random_claim(rng: Random):

@@ -89,4 +89,4 @@ def _describe(trial: Trial) -> str:
         return f"{finding.text}. Tried: {finding.result}" if finding.result else suggestion.otherwise
     if suggestion.is_guess:
         return ""
-    return finding.text if suggestion.change is None else f"{finding.text}. Its trial did not finish in a second"
+    return finding.text if suggestion.change is None else f"{finding.text}. Its trial gave no verdict in a second"
