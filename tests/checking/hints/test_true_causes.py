@@ -102,4 +102,4 @@ STANDBY = """
 def test_synchrony_admits_that_it_hides_a_lasting_split_brain(stays):
     run = check(load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer")
     [advice] = [note for note in run.notes if "add slow_links=0" in note]
-    assert ("two nodes lead forever" in advice) == stays
+    assert ("never recovers" in advice) == stays

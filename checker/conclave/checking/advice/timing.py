@@ -252,13 +252,9 @@ def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
         "messages, which a real network has"
     )
     traces = (found.trace for found in result.violated.values() if found.trace is not None)
-    if any(count_faults(other)[budget] and _has_lasting_split(other) for other in traces):
-        text += ", and hides a run in which two nodes lead forever"
+    if any(count_faults(other)[budget] and other.loop_start is not None for other in traces):
+        text += ", and hides a run that never recovers from them"
     yield Suggestion(text, Variant(((budget, 0),)), f"{budget}=0", Price.ASSUMPTION)
-
-
-def _has_lasting_split(trace: Trace) -> bool:
-    return trace.loop_start is not None and all(len(leaders_in(trace, state)) > 1 for state in lasting_states(trace))
 
 
 def assume_urgency(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
