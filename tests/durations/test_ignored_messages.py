@@ -295,6 +295,6 @@ def test_a_loop_is_fair_if_each_message_is_dropped_before_it_is_due() -> None:
 @pytest.mark.full
 def test_raft_with_five_nodes_has_the_states_of_an_independent_count() -> None:
     """The figure is from a separate program, whose rules, timers and conditions were written out for this model."""
-    run = check("raft-timed", n=5, properties="no model error", threads=1)
+    run = check("raft-timed", n=5, crashes=1, properties="no model error", threads=1)
     assert drops_messages(run)
-    assert run.figures.representatives == 343_776
+    assert run.figures.representatives == 777_478

@@ -24,6 +24,7 @@ from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_unstated_budge
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
@@ -178,6 +179,9 @@ def _findings(request: Request, check: Callable[[Request], Run]) -> Iterator[lis
 def _finding(request: Request, changes: Changes, result: Run, verdict: Verdict) -> _Finding:
     holds = verdict.outcome is Outcome.HOLDS
     replayed = None if holds or verdict.trace is None else _replayed(request, result, verdict)
+    if EARLY_TIMEOUTS in changes:  # the answer names their number already
+        others = (one for one in verdict.assumptions if one.kind is not AssumptionKind.EARLY_TIMEOUTS)
+        verdict = replace(verdict, assumptions=tuple(others))
     return _Finding(verdict.property, WeakerAnswer(changes, holds, verdict.short_qualifier), replayed)
 
 

@@ -45,10 +45,12 @@ def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
     assert seconds["explorer"] + seconds["simulate"] + seconds["bmc"] <= 16
 
 
-def seconds_by_engine(properties, forecast, seconds, concurrency=0.0, has_durations=False):
+def seconds_by_engine(properties, forecast, seconds, concurrency=0.0, has_durations=False, promising=()):
     """Who works for how long on two cores, if nobody decides anything."""
     request = Request(Bully(n=5, crashes=1), properties=properties)
     race = Race(request.selection.names, entrants_for(request), has_durations=has_durations)
+    for entrant in race.entrants:
+        entrant.is_promising = entrant.name in promising
     scheduler = Scheduler(2, count(0, 0.1).__next__)
     for _ in range(round(10 * seconds)):
         race.take_forecast(forecast, race.explorer.seconds, concurrency)
@@ -68,3 +70,9 @@ def test_with_durations_the_provers_leave_the_first_minute_to_the_explorer(prope
     seconds = seconds_by_engine(properties, forecast, 60, has_durations=True)
     assert seconds["explorer"] >= 50
     assert sum(seconds.get(name, 0) for name in ("bdd", "bmc", "induction", "por")) <= 8
+
+
+def test_promises_do_not_starve_a_search_that_all_properties_need():
+    provers = ("bdd", "every-n")
+    assert seconds_by_engine((), math.inf, 40, promising=provers)["explorer"] >= 10
+    assert seconds_by_engine(["uniqueness"], math.inf, 40, promising=provers)["explorer"] <= 4

@@ -34,6 +34,7 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.expansion import is_timed
 from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
@@ -166,7 +167,8 @@ class _SizeSearch:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
             links = fifo_networks(model)
-            longer = {name: max(size, _FIRST_CAPACITY) for name, size in _values(model).items() if name in links}
+            least = _FIRST_CAPACITY * (2 if is_timed(model) else 1)  # a timeout sends its messages again
+            longer = {name: max(size, least) for name, size in _values(model).items() if name in links}
             model = resized(model, longer)
         elif self._engine == BDD:  # only its slowest encoding can show an overflow
             with suppress(GaveUp), interruptible(self._request.deadline):

@@ -43,6 +43,8 @@ _HOPELESS_SHARE = 0.5
 """The share of a hopeless search, which may still find a counterexample. More delays every proof."""
 _PROMISING_SHARE = 24.0
 """Beside such a search, all promises count the same: many are not kept."""
+_FORECAST_SECONDS = 12.0
+"""For so long, the explorer keeps up with them. With less, ``chang-roberts-tolerant n=5 crashes=1`` stays unknown."""
 
 _TIMED_SECONDS = 60.0
 """With durations, the explorer is favored for this long. With less, it is cut off in checks of five nodes."""
@@ -155,7 +157,16 @@ class Race:
         return self._has_durations and self.is_searching and self.explorer.seconds < _TIMED_SECONDS
 
     @property
+    def _needs_better_forecast(self) -> bool:
+        """Early forecasts are the worst. Unless a proof suffices, promises must not keep it from making later ones."""
+        is_opening = self.is_searching and self.explorer.seconds < _FORECAST_SECONDS
+        has_rival = any(entrant.is_promising and entrant.name != POR for entrant in self.useful)
+        return is_opening and has_rival and NO_MODEL_ERROR.name in self.undecided
+
+    @property
     def _explorer_share(self) -> float:
+        if self._needs_better_forecast:
+            return _PROMISING_SHARE
         is_in_vain = self.outlook is Outlook.HOPELESS and self.explorer.seconds >= _OPENING_SECONDS
         return _HOPELESS_SHARE if is_in_vain and not self._is_explorer_favored else 1.0
 
