@@ -21,7 +21,7 @@ OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent",
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
-LOST |= {"assumptions", "failover"}
+LOST |= {"assumptions", "failover", "is_proved_beyond"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:

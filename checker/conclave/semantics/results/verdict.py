@@ -233,6 +233,7 @@ class Verdict:
             overflow=None,
             assumptions=(),
             failover=None,
+            is_proved_beyond=False,
         )
         if keeps_trace:
             return unknown
