@@ -20,7 +20,7 @@ CLASSIC_PROPERTIES = ("uniqueness", "termination", "recovery")
 
 TABLES = {
     "five-nodes": [
-        f"{configuration} crashes=1 --seconds 90"
+        f"{configuration} crashes=1 --seconds 60"
         for configuration in (
             *(f"{TIMED}/{name}.py n=5" for name in ("raft", "bully", "vrrp", "prevote")),
             f"{TIMED}/prevote.py n=3",
