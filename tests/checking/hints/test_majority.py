@@ -60,7 +60,7 @@ def test_no_note_if_a_run_with_a_majority_violates_the_property_too() -> None:
 def test_without_the_second_search_the_note_is_about_the_counterexample(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(advise, "SECONDS", 0)
     notes = check_election(MAJORITY, 2).notes
-    assert any("can_elect" in note and "did not finish" in note and "holds" not in note for note in notes)
+    assert any("can_elect" in note and "gave no verdict" in note and "holds" not in note for note in notes)
 
 
 def test_no_note_if_a_minority_can_elect_and_a_late_crash_blocks_it() -> None:
