@@ -190,7 +190,7 @@ def test_no_violation_vanishes_unannounced(case):
     for note in before.notes:
         if advice[0] in note and "Tried:" in note:
             assert all(name in note and after.verdict(name).is_proof for name in case.vanishes)
-    assert not any("did not finish" in note for note in before.notes)
+    assert not any("gave no verdict" in note for note in before.notes)
     has_warned = WARNS.search(advice.string)
     for name in case.vanishes:
         assert has_warned or after.verdict(name).outcome is Outcome.UNKNOWN or after.verdict(name).limit_qualifier

@@ -216,7 +216,7 @@ def _commands() -> Any:
     try:
         import conclave.systems.programs.servers.redis_commands as commands
     except ImportError as error:
-        remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.*'"
+        remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.0'"
         raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
     return commands
 
