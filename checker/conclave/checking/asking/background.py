@@ -164,7 +164,7 @@ class Background:
             self.answer(job.key)
         with interruptible(Deadline(_RETURN_SECONDS)):
             found: Run | None = self.answer(job.key)
-        if found is None or (started.max_states != request.max_states and not _is_complete(found)):
+        if found is None or (started.max_states != request.max_states and not found.is_complete):
             return job.work()
         names = {NO_MODEL_ERROR.name, *request.properties}
         return replace(found, verdicts=tuple(verdict for verdict in found.verdicts if verdict.property in names))
@@ -173,7 +173,3 @@ class Background:
 def _search_job(request: Request, ask: Ask) -> Job[Run]:
     sizes = frozenset(size_overrides(request.model).items())
     return Job(key_of(EXPLORER, request.model, sizes), request.model, partial(ask, request, EXPLORER))
-
-
-def _is_complete(result: Run) -> bool:
-    return result.figures is not None and result.figures.complete

@@ -99,7 +99,7 @@ class CountedCopy:
 
         is_needed = bool(_unknown(bounded, names))
         self._max_states = _state_limit(bounded, is_needed)
-        self._widest = INITIAL_SIZE - 1 if is_infinite(bounded) else _largest_number(model, replaced)
+        self._widest = INITIAL_SIZE - 1 if bounded.is_unbounded else _largest_number(model, replaced)
         self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
         self.may_cover = is_exact and (self._known is not None or self._widest in self._spreads)
 
@@ -162,13 +162,9 @@ def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> Coun
     lifted = lift(model, {})
     ranges = {} if lifted is None else extensible_ranges(lifted)
     flows = countable_flows(model, (name for name, size in ranges.items() if size == UNBOUNDED))
-    if not any(flow.is_bounded or is_infinite(bounded) for flow in flows):
+    if not any(flow.is_bounded or bounded.is_unbounded for flow in flows):
         return None
     return CountedCopy(bounded, names, temporal, flows, ranges)
-
-
-def is_infinite(result: Run) -> bool:
-    return any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
 
 
 def _unknown(bounded: Run, names: Collection[str]) -> list[str]:
@@ -177,12 +173,12 @@ def _unknown(bounded: Run, names: Collection[str]) -> list[str]:
 
 def _is_large(bounded: Run) -> bool:
     figures = bounded.figures
-    return not is_infinite(bounded) and (figures is None or not figures.complete or figures.states > _FEW_STATES)
+    return not bounded.is_unbounded and (figures is None or not figures.complete or figures.states > _FEW_STATES)
 
 
 def _state_limit(bounded: Run, is_needed: bool) -> int:
     figures = bounded.figures
-    states = figures.states if figures is not None and (figures.complete or is_infinite(bounded)) else 0
+    states = figures.states if figures is not None and (figures.complete or bounded.is_unbounded) else 0
     limit = max(_MIN_STATES, int(_SHARE * states))
     return _FACTOR_IF_UNKNOWN * limit if is_needed else limit
 

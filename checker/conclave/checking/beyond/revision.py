@@ -132,10 +132,9 @@ def _untested(result: Run, names: Collection[str], cause: Cause) -> Run:
 
 def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
-    from conclave.checking.beyond.counting import is_infinite
 
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
-    return Sample(tested, counted.ranges, is_brief=is_covered or is_infinite(result) or not has_within(result.model))
+    return Sample(tested, counted.ranges, is_brief=is_covered or result.is_unbounded or not has_within(result.model))
 
 
 def _check_counted(request: Request, result: Run, names: list[str], background: Background) -> Counted:

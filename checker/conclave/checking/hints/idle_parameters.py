@@ -63,8 +63,7 @@ def idle_parameters(result: Run) -> dict[str, str]:
         source = _Source(type(model))
         reasons = {name: next(_reasons(model, name, source), "") for name in given}
     else:
-        is_complete = result.figures is not None and result.figures.complete
-        reasons = Advisor.of(model).idle_faults() if is_complete and not Traits.of(model).has_live_runs else {}
+        reasons = Advisor.of(model).idle_faults() if result.is_complete and not Traits.of(model).has_live_runs else {}
         if not model.parameters["crashes"] and not model.parameters.get("sigterms") and not _has_party_crashes(model):
             reasons["restarts"] = "no process crashes without crashes="
     return {name: reasons[name] for name in given if reasons.get(name)}

@@ -175,7 +175,7 @@ class _Search:
         if question.is_sample:
             return self._ask_engine(request, question.engine)
         found = self._background.search(request, self._ask_engine)
-        if not any(verdict.cause is Cause.UNBOUNDED for verdict in found.verdicts):
+        if not found.is_unbounded:
             self._sized = found.model
 
         # What holds in the counted copy does not depend on how large the numbers are, only on how far apart.

@@ -6,7 +6,7 @@ which stays the same only while no step writes that queue. Whatever else it writ
 
 *Counters in messages.* The search follows each step with a normalization, which reads and rewrites every message on
 every link. Its expressions cover only the slots that were compiled, so the proof never reads them. It translates the
-step alone (``written_cells``), and treats normalization as a sequence of *shifts*, each of which lowers all counters of
+step alone (``own_updates``), and treats normalization as a sequence of *shifts*, each of which lowers all counters of
 one kind by 1. That holds for links of any length:
 
 1. A model cannot observe a shift, except that it leaves more room below the spread. So a step that succeeds or is a
@@ -38,7 +38,7 @@ from conclave.engines.bdd.bit_vectors import BitVector
 from conclave.engines.bdd.encoding import spine
 from conclave.engines.bdd.queues import UNBOUNDED, match_slot
 from conclave.engines.bdd.variables import Unsupported
-from conclave.engines.confluence.variables import Variables, written_cells
+from conclave.engines.confluence.variables import Variables
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.tables import WORD_BITS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
@@ -291,7 +291,7 @@ class Abstraction:
     def step(self, instance: Instance) -> AbstractStep:
         """Translate a step, without the normalization of counters that follows it."""
         variables = self.variables
-        updates = written_cells(instance)
+        updates = instance.own_updates
         checks = [check for check in instance.checks if not self._is_about_link(check.capacity_of)]
         fails = variables.false
         for check in checks:

@@ -33,7 +33,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
-from conclave.engines.confluence.variables import SECOND, Preimage, Variables, written_cells
+from conclave.engines.confluence.variables import SECOND, Preimage, Variables
 from conclave.language.data.types import Type
 from conclave.language.network import FIFO
 from conclave.language.rules import FairnessGroup, Timing
@@ -212,7 +212,7 @@ def _without_deadlines(system: TransitionSystem, clock: Clock) -> Iterator[Insta
         if rule in HORIZONS or clock.stalled_by(rule) is not None:
             continue
         updates = {
-            cell: new for cell, new in written_cells(instance).items() if system.cells[cell].variable not in ignored
+            cell: new for cell, new in instance.own_updates.items() if system.cells[cell].variable not in ignored
         }
         step = replace(instance, updates=updates, raw_updates=None)
         yield replace(step, guard=system.terms.true, checks=()) if rule.timing is Timing.TICK else step

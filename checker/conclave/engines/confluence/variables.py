@@ -27,7 +27,7 @@ from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.timing import due_cells
 from conclave.language.data.types import FifoLeaf
 from conclave.language.rules import RuleKind
-from conclave.semantics.transitions.expr import Expr, Op, cell_of, cells_in, subterms
+from conclave.semantics.transitions.expr import Op, cell_of, cells_in, subterms
 from conclave.semantics.transitions.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
 
 NEXT = 1
@@ -70,11 +70,6 @@ class LinkVariables:
     has_second: Bdd
 
 
-def written_cells(instance: Instance) -> Mapping[int, Expr]:
-    """Return the cells that a step writes itself, as opposed to the normalization of counters after it."""
-    return instance.updates if instance.raw_updates is None else instance.raw_updates
-
-
 class Variables:
     """A BDD manager with the variables of a system, ordered by process.
 
@@ -97,7 +92,7 @@ class Variables:
         scalars = [cell for cell in system.variable_cells if not isinstance(system.cells[cell].leaf, FifoLeaf)]
         readers = defaultdict[int, set[int]](set)
         for instance in instances:
-            for cell in cells_in([instance.guard, *written_cells(instance).values()]):
+            for cell in cells_in([instance.guard, *instance.own_updates.values()]):
                 readers[cell].add(system.process_of(instance))
 
         self.owner = _owners(system, instances, [*scalars, *links], readers) | dict.fromkeys(due_cells(system), _TIMING)
@@ -280,7 +275,7 @@ def _owners(
             receivers[queue].add(process)
         is_fault = system.rules[instance.rule].kind is RuleKind.FAULT
         changers = victims if is_fault else writers
-        for cell in written_cells(instance):
+        for cell in instance.own_updates:
             changers[cell].add(process)
 
     evidence = receivers, writers, victims, readers
@@ -294,7 +289,7 @@ def _fault_cells(system: TransitionSystem, instances: Sequence[Instance], cells:
     by_others = {cell for variable in system.model.counting for cell in system.places[variable.name][1]}
     for instance in instances:
         is_fault = system.rules[instance.rule].kind is RuleKind.FAULT
-        (by_faults if is_fault else by_others).update(written_cells(instance))
+        (by_faults if is_fault else by_others).update(instance.own_updates)
     found = frozenset(cells) & (by_faults - by_others)
     return found if sum(system.cells[cell].leaf.bits for cell in found) <= _MAX_FAULT_BITS else frozenset()
 
@@ -304,7 +299,7 @@ def _bit_order(
 ) -> list[tuple[int, int]]:
     """Order all pairs (cell, bit): first what selects among cases, then the numbers, interleaved by significance."""
     numbers: dict[tuple[int | None, int], int] = {}
-    for expr in subterms(part for step in instances for part in (step.guard, *written_cells(step).values())):
+    for expr in subterms(part for step in instances for part in (step.guard, *step.own_updates.values())):
         is_comparison = expr.op in (Op.LT, Op.LE) and not any(arg.is_const for arg in expr.args)
         if not is_comparison and expr.op not in (Op.ADD, Op.SUB):
             continue

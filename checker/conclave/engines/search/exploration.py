@@ -149,10 +149,10 @@ class Exploration:
 
     def decode_path(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
-        cells = [self.native.layout.unpack(row) for row in states]
-        initial = self.system.decode(cells[0])
         if self.system.ignored:
             return self.decode_lasso(states, labels, len(labels))[:2]
+        cells = [self.native.layout.unpack(row) for row in states]
+        initial = self.system.decode(cells[0])
         if self.system.reduction:
             cells, labels = with_eager_steps(self.native, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]

@@ -26,8 +26,10 @@ if TYPE_CHECKING:
 
 
 class NoConcreteRun(InternalError):
-    """A path of representatives cannot be lifted. With eager steps that is no bug: where they end may depend on their
-    order, and so on the names of the nodes, if they form a cycle or one is a model error.
+    """A path of representatives, or one without ignored messages, cannot be made a run of the model.
+
+    With eager steps that is no bug: where they end may depend on their order, and so on the names of the nodes, if
+    they form a cycle or one is a model error. Nor is it if the ignored messages cannot be put back.
     """
 
 

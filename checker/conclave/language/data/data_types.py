@@ -88,8 +88,7 @@ def _user_attributes(cls: type) -> frozenset[str]:
         is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
         for name, value in own_members(base).items():
             code = getattr(getattr(value, "__func__", value), "__code__", None)
-            is_lazy = getattr(value, "__module__", None) == dataclass.__module__
-            is_generated = is_record and (is_lazy or getattr(code, "co_filename", None) in _GENERATED_FILES)
+            is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED_FILES
             is_user_defined[name] = base not in (object, Enum, *BUILTIN_CLASSES) and not is_generated
     return frozenset(name for name in is_user_defined if is_user_defined[name])
 

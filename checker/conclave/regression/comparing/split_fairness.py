@@ -66,7 +66,7 @@ def turn_taking(
     is_weak = system.rules[own[0].rule].fairness is Fairness.WEAK
     read = cells_in(guards)
     for step in system.instances:
-        updates = step.updates if step.raw_updates is None else step.raw_updates
+        updates = step.own_updates
         is_exempt = system.rules[step.rule].is_bounded or (is_weak and any(step is part for part in own))
         if is_exempt or updates.keys().isdisjoint(read):
             continue

@@ -68,7 +68,7 @@ def _if_it_fits(request: Request, budget: int, entered: EnterTree) -> Request | 
         model = next((one.model for one in further_questions(request.model) if one.budget == budget), request.model)
         sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), max_states=_MAX_STATES)
         result = call_on_large_stack(lambda: dispatch(sizing, EXPLORER))
-    return replace(request, model=result.model) if result.figures and result.figures.complete else None
+    return replace(request, model=result.model) if result.is_complete else None
 
 
 def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:

@@ -194,11 +194,10 @@ class RowCheck:
         result = run_engine(self._request, self._engine)
 
         idle = Advisor.of(result.model).idle_faults()
-        is_complete = result.figures is not None and result.figures.complete
         row = self._row_of(result)
-        if question.records and is_complete:
+        if question.records and result.is_complete:
             row = replace(row, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
-        if not is_complete or not result.rules:
+        if not result.is_complete or not result.rules:
             return Report(self._covered, idle, row, outage=result.outage and replace(result.outage, replay=None))
 
         enabled = frozenset(rule.name for rule in result.rules if rule.is_fault and rule.enabled)

@@ -18,7 +18,7 @@ def dead_rules(configuration: Configuration, result: Run) -> list[str] | None:
     """Return None if they are unknown. Without the explorer, they are known only of a model with few states."""
     if configuration.engine != EXPLORER:
         return _search(result.model) if Traits.of(result.model).has_compiled_steps else None
-    if result.figures is None or not result.figures.complete:
+    if not result.is_complete:
         return None
     return never_enabled_rules(result.model, result.rules)
 

@@ -169,7 +169,7 @@ def _is_final(checked: SuiteResult) -> bool:
         return False
 
     config = checked.configuration
-    if config.engine == EXPLORER and (result.figures is None or not result.figures.complete):
+    if config.engine == EXPLORER and not result.is_complete:
         return False
     if config.bounds is not None and not result.costs:
         return False

@@ -123,7 +123,7 @@ def step_predicate(
     for step in steps:
         check_deadlines()
         # The property compares counters of both states, so it must see the next state before they are shifted.
-        changes = step.updates if step.raw_updates is None else step.raw_updates
+        changes = step.own_updates
         if refinement is None:
             allowed, context = _allows(name, function, model, cells, changes)
         else:

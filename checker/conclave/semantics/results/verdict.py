@@ -498,6 +498,16 @@ class Run:
         return replace(self, notes=notes, assumptions=(*self.assumptions, *new))
 
     @property
+    def is_complete(self) -> bool:
+        """Whether a search has come to its end."""
+        return self.figures is not None and self.figures.complete
+
+    @property
+    def is_unbounded(self) -> bool:
+        """Whether a property is unknown because something in the model grows without end."""
+        return any(verdict.cause is Cause.UNBOUNDED for verdict in self.verdicts)
+
+    @property
     def lacked_resources(self) -> bool:
         """Whether time, memory or disk space ended any part of the check."""
         return self.is_cut_short or any(verdict.lacked_resources for verdict in self.verdicts)

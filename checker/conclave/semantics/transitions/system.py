@@ -114,6 +114,11 @@ class Instance:
     untimed: "Instance | None" = field(default=None, compare=False)
     """For a timeout that expires on time or together with another, the step as its method defines it."""
 
+    @property
+    def own_updates(self) -> Mapping[int, Expr]:
+        """What the step writes itself, as opposed to the normalization of counters after it."""
+        return self.updates if self.raw_updates is None else self.raw_updates
+
 
 @dataclass(frozen=True)
 class LinkNormalizer:

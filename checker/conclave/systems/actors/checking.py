@@ -146,7 +146,7 @@ def tabulate_all_steps(checker: Checker, properties: Sequence[str], call: Engine
     names = (NO_MODEL_ERROR.name, *properties)
     request = Request(checker.model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True)
     result = checker.check(request, EXPLORER, call)
-    if result.figures is None or not result.figures.complete:
+    if not result.is_complete:
         error = result.verdict(NO_MODEL_ERROR.name)
         limit = f"more than {format_count(_MAX_PAGE_STATES)} states"
         cause = limit if error.outcome is Outcome.UNKNOWN else f"an error: {error.reason}"
@@ -168,7 +168,7 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
     for warning in handler_warnings(behavior):
         warn(model, warning)
 
-    if engine == EXPLORER and result.figures is not None and result.figures.complete:
+    if engine == EXPLORER and result.is_complete:
         has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
         result = replace(result, unreached=unreached_lines(behavior, has_faults))
 
@@ -244,7 +244,7 @@ def explain_growth(result: Run) -> Run:
     assert isinstance(result.model, ActorSystem)
     numbering = result.model._tables.numbering
     causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
-    is_finite = result.figures is not None and result.figures.complete
+    is_finite = result.is_complete
     if not causes or is_finite:
         return result
     growth = probe_growth(numbering.behavior) or probe_rare_growth(numbering.behavior)

@@ -38,7 +38,7 @@ def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -
     """Search. If the states do not end and nothing is violated, add random runs, unless live ones go on anyway."""
     result, growth = _search_until_endless(request, search)
     notes: tuple[str, ...] = ()
-    is_endless = growth or any(v.cause is Cause.UNBOUNDED for v in result.verdicts)
+    is_endless = growth or result.is_unbounded
     if _is_open(result) and is_endless and not has_live_runs:
         result, notes = _with_random_runs(request, result, search)
     if growth and _is_open(result):  # a narrow path to a violation escapes random runs

@@ -454,8 +454,7 @@ def _is_stuck(result: Run) -> bool:
     """Return whether the search can say no more, and has found nothing to fix first."""
     has_obstacle = any(verdict.cause in (Cause.UNSUPPORTED, Cause.UNBOUNDED) for verdict in result.verdicts)
     is_refuted = any(verdict.trace is not None and not verdict.has_witness for verdict in result.verdicts)
-    is_complete = result.figures is not None and result.figures.complete
-    return has_obstacle and not is_refuted and not is_complete and not result.interrupted
+    return has_obstacle and not is_refuted and not result.is_complete and not result.interrupted
 
 
 def _has_model_error(result: Run) -> bool:

@@ -20,7 +20,7 @@ def reject_idle_faults(result: Run) -> Run:
     model = result.model
     assert isinstance(model, ProgramSystem)
     outcomes = {verdict.outcome for verdict in result.verdicts}
-    if Outcome.HOLDS not in outcomes or result.figures is None or not result.figures.complete:
+    if Outcome.HOLDS not in outcomes or not result.is_complete:
         return result
 
     for name, reason in _idle_faults(ProgramConfig.of(model._tables.behavior.config, model._constants.world)):

@@ -39,7 +39,7 @@ def with_next_step(result: Run, race: Race) -> Run:
 def with_growth_note(result: Run, searched: Run) -> Run:
     """Keep what the explorer has found to grow forever, if no verdict says it. That may well be a bug of the model."""
     growth = next((verdict.reason for verdict in searched.verdicts if verdict.cause is Cause.UNBOUNDED), None)
-    if growth is None or any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts):
+    if growth is None or result.is_unbounded:
         return result
     return replace(result, notes=(*result.notes, growth))
 

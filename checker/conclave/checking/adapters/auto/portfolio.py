@@ -60,8 +60,7 @@ _RESERVED_SHARE = 0.08
 
 def has_endless_states(result: Run) -> bool:
     """Return whether something grows forever, in a model that the other engines can read."""
-    is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    return is_unbounded and Traits.of(result.model).has_editable_rules
+    return result.is_unbounded and Traits.of(result.model).has_editable_rules
 
 
 def entrants_for(request: Request) -> list[Entrant]:

@@ -121,8 +121,7 @@ class PartialOrderEngine(Engine):
 
 
 def _with_note(result: Run, reason: str | None) -> Run:
-    is_complete = result.figures is not None and result.figures.complete
-    method = "all states were searched" if is_complete else "the search was not reduced"
+    method = "all states were searched" if result.is_complete else "the search was not reduced"
     return replace(result, notes=(*result.notes, f"{method}: {reason}"))
 
 

@@ -135,7 +135,7 @@ def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool =
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
 
-    if not Traits.of(run.model).has_compiled_steps and not (run.figures and run.figures.complete):
+    if not Traits.of(run.model).has_compiled_steps and not run.is_complete:
         embed_page = False  # The page cannot call Python for steps that the search never took.
     if run.in_other_instances:
         embed_page = False  # The page has the steps of one number of nodes.

@@ -283,7 +283,7 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
 
         unstable.update(
             cell
-            for cell, update in (instance.updates if instance.raw_updates is None else instance.raw_updates).items()
+            for cell, update in instance.own_updates.items()
             if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
         )
     return frozenset({*unstable, *_contested_queues(system, links - unstable)})
