@@ -20,6 +20,7 @@ def main() -> int:
     args = _parse_arguments()
     cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_LEADS)]
     if args.brief or args.guard:
+        print(f"{page.machine()}.")
         table = brief.compare(cases, args.repeat, args.threads, args.beside, args.best)
         if args.guard:
             return brief.guard(cases, table)

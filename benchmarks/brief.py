@@ -36,7 +36,7 @@ def compare(
     else:
         checkers.append(SPIN)
 
-    print(f"{page.machine()}. {'; '.join(checker.version() for checker in checkers)}.\n")
+    print(f"{'; '.join(checker.version() for checker in checkers)}.\n")
     columns = [conclave.name for conclave in conclaves]
     if with_best:
         columns.append(BEST)

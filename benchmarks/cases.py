@@ -70,7 +70,7 @@ RECORDED_LEADS = {
     "Chang-Roberts n=10": 0.65,  # start-up
     "Chang-Roberts n=14, termination": 0.6,  # the early turn of ``por``
     "Ring n=3, one crash": 1.5,
-    "KRaft draft n=3, one crash": 1.3,  # the look beyond a ``within``
+    "KRaft n=3, one crash": 1.3,  # the look beyond a ``within``
 }
 """The benchmarks of ``--guard``, each with the time of the reduced SPIN as a multiple of the default engine's."""
 
@@ -85,8 +85,8 @@ BENCHMARKS = [
     benchmark_of("Ring n=3, one crash", Ring(3, 1, 0, False, 8), 166_472, 409_310),
     benchmark_of("Ring n=3, one crash, one restart", Ring(3, 1, 1, False, 12), 6_575_682, 18_279_479),
     benchmark_of("Paxos n=3, three proposers", Paxos(3, 3), 688_883, 2_326_331),
-    benchmark_of("KRaft draft n=3, one crash", KRaft(3, 1), 369_668, 2_106_819),
-    benchmark_of("VR draft n=4, one crash, one wrong suspicion", Viewstamped(4, 1, 1), 939_018, 6_053_800),
+    benchmark_of("KRaft n=3, one crash", KRaft(3, 1), 369_668, 2_106_819),
+    benchmark_of("VR n=4, one crash, one wrong suspicion", Viewstamped(4, 1, 1), 939_018, 6_053_800),
     benchmark_of("Timed Raft n=4, one crash, three terms", TimedRaft(4, 1, 3), 175_739, 1_089_382),
     benchmark_of("Timed Raft n=5, one crash, one term", TimedRaft(5, 1, 1), 5_345_868, 56_622_051),
 ]

@@ -1,4 +1,4 @@
-"""Time single commands: ``python -m benchmarks.commands [TABLE ...]`` prints those tables of ``README.md``."""
+"""Time single commands: ``python -m benchmarks.commands [TABLE ...]`` prints those tables."""
 
 from __future__ import annotations
 
@@ -11,22 +11,32 @@ from typing import Any
 from benchmarks import page
 from benchmarks.chang_roberts import one_order
 from benchmarks.peers import Conclave
+from benchmarks.process import ProcessResult
+from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 
 EXPLORER_ONLY = "--engine explorer"
 UNIQUENESS = "--property uniqueness"
 BMC = "--engine bmc --seconds 60"
 TIMED = "tests/durations/elections"
-CLASSIC_PROPERTIES = ("uniqueness", "termination", "recovery")
+A_CRASH_AND_A_MINUTE = "crashes=1 --seconds 60"
+
+Report = dict[str, Any]
+"""The output of ``--json``."""
 
 TABLES = {
     "five-nodes": [
-        f"{configuration} crashes=1 --seconds 60"
+        f"{configuration} {A_CRASH_AND_A_MINUTE}"
         for configuration in (
             *(f"{TIMED}/{name}.py n=5" for name in ("raft", "bully", "vrrp", "prevote")),
             f"{TIMED}/prevote.py n=3",
             *(f"{name}-timed n=5" for name in ("raft", "bully", "lamport")),
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
+    ],
+    "engines": [
+        f"{configuration}{options}"
+        for configuration in ("franklin n=6", "lamport n=4", "bully n=4")
+        for options in (f" {EXPLORER_ONLY}", " --engine por --reduced-only", "")
     ],
     "all-properties": [
         "bully n=3 crashes=1 restarts=1",
@@ -97,43 +107,66 @@ def main() -> None:
     if not set(args.tables) <= set(TABLES):
         parser.error(f"the tables are {', '.join(TABLES)}")
     for table in args.tables or TABLES:
-        if table == "bmc":
-            print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
-        result = {"bmc": ["result"], "large": ["states", "bytes per state"]}.get(table, ["states"])
-        result += ["unknown properties"] * table.startswith("por")
-        result += ["of three properties, hold"] * (table == "five-nodes")
-        print(page.head("`conclave run`", *result, "time", "processor time", "memory"))
-        for command in (entry for entry in TABLES[table] if args.only in entry):
-            print(_row(table, command), flush=True)
+        print_table(table, args.only)
         print()
 
 
-def _row(table: str, command: str) -> str:
-    with tempfile.TemporaryDirectory() as directory:
-        size = re.search(r"n=(\d+)", command)
-        assert size is not None
-        arguments = command.replace("ORDER", ",".join(map(str, one_order(int(size[1]))[0]))).split()
-        report, process = Conclave().invoke([directory if argument == "DIR" else argument for argument in arguments])
+def print_table(table: str, only: str = "") -> None:
+    """Print a row for each command that contains ``only``, as soon as it is measured."""
     if table == "bmc":
-        result = [_verdict(report)]
-    else:
-        result = [page.count(report["states"]) + ("" if report["complete"] else ", not all")]
-        if table.startswith("por"):
-            verdicts = (v for name, v in report["properties"].items() if name != "no model error")
-            result.append(str(sum(verdict["verdict"] == "unknown" for verdict in verdicts)))
-    if table == "five-nodes":
-        result.append(str(sum(report["properties"][name]["verdict"] == "holds" for name in CLASSIC_PROPERTIES)))
-    if table == "large":
-        result.append("on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"]))
-    costs = page.seconds(process.seconds), page.seconds(process.cpu_time), page.megabytes(process.memory)
-    return page.row(f"`{command.removesuffix(' ' + BMC)}`", *result, *costs)
+        print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
+    columns = _COLUMNS.get(table, {"states": _states})
+    print(page.head("`conclave run`", *columns, "time", "processor time", "memory"))
+    for command in (entry for entry in TABLES[table] if only in entry):
+        report, process = _run(command)
+        results = (cell(report) for cell in columns.values())
+        costs = page.seconds(process.seconds), page.seconds(process.cpu_time), page.megabytes(process.memory)
+        shown = command.removesuffix(f" {BMC}").removesuffix(f" {A_CRASH_AND_A_MINUTE}")
+        print(page.row(f"`{shown}`", *results, *costs), flush=True)
 
 
-def _verdict(report: dict[str, Any]) -> str:
+def _run(command: str) -> tuple[Report, ProcessResult]:
+    """``ORDER`` stands for an order of identities, and ``DIR`` for an empty directory."""
+    size = re.search(r"n=(\d+)", command)
+    assert size is not None
+    arguments = command.replace("ORDER", ",".join(map(str, one_order(int(size[1]))[0]))).split()
+    with tempfile.TemporaryDirectory() as directory:
+        return Conclave().invoke([directory if argument == "DIR" else argument for argument in arguments])
+
+
+def _states(report: Report) -> str:
+    return page.count(report["states"]) + ("" if report["complete"] else ", not all")
+
+
+def _bytes_per_state(report: Report) -> str:
+    return "on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"])
+
+
+def _unknown_properties(report: Report) -> str:
+    verdicts = (verdict for name, verdict in report["properties"].items() if name != "no model error")
+    return str(sum(verdict["verdict"] == "unknown" for verdict in verdicts))
+
+
+def _main_verdicts(report: Report) -> str:
+    marks = {"holds": "✓", "unknown": "?"}
+    return " ".join(marks.get(report["properties"][name]["verdict"], "✗") for name in MAIN_PROPERTIES)
+
+
+def _verdict(report: Report) -> str:
     """Describe the verdict on the one property that the command checks."""
     verdict = next(verdict for name, verdict in report["properties"].items() if name != "no model error")
     return str(verdict["verdict"]) + (f" in {len(verdict['trace'])} steps" if verdict["trace"] else "")
 
+
+_OF_REDUCTIONS = {"states": _states, "unknown properties": _unknown_properties}
+_COLUMNS = {
+    "five-nodes": {"states": _states, "verdicts": _main_verdicts},
+    "engines": _OF_REDUCTIONS,
+    "por": _OF_REDUCTIONS,
+    "por-alone": _OF_REDUCTIONS,
+    "large": {"states": _states, "bytes per state": _bytes_per_state},
+    "bmc": {"result": _verdict},
+}
 
 if __name__ == "__main__":
     main()
