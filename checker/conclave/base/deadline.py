@@ -11,6 +11,7 @@ A second Ctrl-C raises at once. ``time_limit`` interrupts work that does not pol
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -255,7 +256,8 @@ def _alarm_after(seconds: float) -> Iterator[None]:
     old_handler = signal.signal(signal.SIGALRM, _on_alarm)
     outer_delay, outer_interval = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE_SECONDS)
     try:
-        yield
+        with _hiding_lost_interrupts():
+            yield
     finally:
         # A process has one such timer, so that of an outer limit is set again. A delay of 0 would switch it off.
         remaining = 0.0
@@ -263,6 +265,23 @@ def _alarm_after(seconds: float) -> Iterator[None]:
             remaining = max(outer_delay - (time.perf_counter() - started), 1e-3)
         signal.setitimer(signal.ITIMER_REAL, remaining, outer_interval)
         signal.signal(signal.SIGALRM, old_handler)
+
+
+@contextmanager
+def _hiding_lost_interrupts() -> Iterator[None]:
+    """In a callback of the garbage collector, Python drops an interrupt and prints its traceback. The alarm repeats."""
+    outer_hook = sys.unraisablehook
+
+    def hook(details: sys.UnraisableHookArgs) -> None:
+        if details.exc_type is not KeyboardInterrupt:
+            outer_hook(details)
+
+    sys.unraisablehook = hook
+    try:
+        yield
+    finally:
+        if sys.unraisablehook is hook:  # a module that was imported meanwhile may have set its own
+            sys.unraisablehook = outer_hook
 
 
 _CONTEXT_MANAGER_CODE = {
