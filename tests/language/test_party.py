@@ -212,6 +212,7 @@ class ByHand(Lock):
         return i == self.n or self.alive[i]
 
 
+@pytest.mark.filterwarnings("ignore:partitions=1 has no effect")
 def test_as_many_states_as_by_hand() -> None:
     for faults in ({}, {"crashes": 1, "losses": 1}, {"partitions": 1}):
         figures = [check(cls, properties="uniqueness", n=2, **faults).figures for cls in (Lock, ByHand)]

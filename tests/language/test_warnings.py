@@ -73,7 +73,8 @@ def test_python_gets_a_warning_with_the_line():
         run = check("./doubtful.py")
     assert [one.lineno for one in caught] == [7, 7]
     assert "x is doubtful" in run._repr_html_() and "1 warning" in repr(run)
-    assert "x is doubtful" in explore("./doubtful.py").html
+    with pytest.warns(ConclaveWarning, match="x is doubtful"):
+        assert "x is doubtful" in explore("./doubtful.py").html
 
 
 def test_pytest_lists_it_for_a_suite(pytester, tmp_path):

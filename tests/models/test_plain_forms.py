@@ -27,6 +27,7 @@ WITHOUT_OPTIONS = {"lamport": {"idle_ticks": 0}}
         middle({"n": 2, "duplicates": 1, "order": ANY}),
     ],
 )
+@pytest.mark.filterwarnings("ignore:wrong_suspicions=1 has no effect")
 def test_a_plain_form_has_the_states_and_verdicts_of_its_model(name: str, parameters: dict) -> None:
     plain = check(f"plain-{name}", engine="explorer", **parameters)
     full = check(name, engine="explorer", **parameters, **WITHOUT_OPTIONS.get(name, {}))

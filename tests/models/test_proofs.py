@@ -44,6 +44,7 @@ def test_the_proof_of_a_copy_reads_the_names_of_the_copy(file: str) -> None:
     assert [name for name in own if f"{name}." in text and read[name] is not own[name]] == []
 
 
+@pytest.mark.filterwarnings("ignore:no node leads")
 def test_a_lemma_is_checked_in_a_copy(tmp_path: Path) -> None:
     text = inspect.getsource(import_module("conclave.models.randomized"))
     (tmp_path / "same.py").write_text(text)

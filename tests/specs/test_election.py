@@ -129,6 +129,7 @@ def test_a_restored_majority_must_elect() -> None:
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
 @pytest.mark.parametrize(("of", "holds"), [(Flickering, False), (GivenUp, True)])
+@pytest.mark.filterwarnings("ignore:no node leads")
 def test_a_leader_is_required_if_electable_infinitely_often(of: Any, holds: bool, engine: str) -> None:
     verdict = check(of, n=1, properties="termination", engine=engine).verdict("termination")
     without_violation = "unknown" if engine == "bmc" else "holds"  # a bounded search proves nothing

@@ -161,6 +161,7 @@ class TooLate(Lowest):
         when(self.leader[i] is None)
 
 
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_a_guard_after_an_assignment_that_it_reads() -> None:
     (note,) = [note for note in check(TooLate, n=2).notes if "write it first" in note]
     assert note.startswith("follow is never enabled: when(...) in line ") and "self.leader after the step" in note
@@ -177,6 +178,7 @@ class Forgetful(Lowest):
         self.leader[i] = None
 
 
+@pytest.mark.filterwarnings("ignore:crash replaces the step")
 def test_a_crash_that_takes_no_node_down() -> None:
     assert any("crash does not call super().crash(...)" in note for note in notes(Undying, crashes=1))
     assert notes(Forgetful, crashes=1) == []

@@ -123,6 +123,7 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
 
 
 @pytest.mark.parametrize("engine", ["explorer", "auto"])
+@pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")  # the alarm may ring in a finalizer
 def test_the_time_may_end_at_any_call_after_the_search(engine, monkeypatch) -> None:
     """The alarm strikes at the k-th call of a function, and again and again, as it does on a busy machine."""
     only(monkeypatch)

@@ -148,6 +148,7 @@ class Suspicious(Detour):
         pytest.param(Detour, {"partitions": 1}, 3, marks=pytest.mark.middle),
     ],
 )
+@pytest.mark.filterwarnings("ignore:suspected replaces the variable")
 def test_only_a_fault_that_must_end_stops_the_count(model, faults, worst):
     result = run(model, "recovery", "leader within", leader_within=worst - 1, **faults)
     assert result.failover.time == worst

@@ -267,6 +267,7 @@ class Ballots(Election):
         return None
 
 
+@pytest.mark.filterwarnings("ignore:no node leads")
 def test_numbers_may_grow_forever() -> None:
     found = chances(Ballots, "is_over", n=2)
     assert found.is_certain

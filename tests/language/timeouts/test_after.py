@@ -146,6 +146,7 @@ def test_messages_that_go_round_in_no_time_stop_the_clock(load, latency, outcome
 
 
 @pytest.mark.parametrize("shortest", [0, 1, 2])
+@pytest.mark.filterwarnings("ignore:no node leads")
 def test_a_timer_that_is_always_restarted_need_not_expire(load, shortest):
     beat = "\n    @timeout(after=1)\n    def beat(self):\n        restart_timer(self.wait, 0)\n"
     cls = load(waiting(f"after=({shortest}, 3)", "when(self.tries[i] == 0); self.tries[i] = 2") + beat)

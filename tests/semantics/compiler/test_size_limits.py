@@ -72,6 +72,7 @@ def test_a_time_limit_disables_the_estimate() -> None:
         compile_model(model, [])
 
 
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_a_model_without_rules() -> None:
     class Still(Model):
         x = Var(Range(3))

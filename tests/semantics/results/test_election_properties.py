@@ -56,6 +56,7 @@ def test_claimed_properties_are_checked() -> None:
     assert asked(Bold) == [*EVERY, "quiet", "recovery"]
 
 
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_unclaimed_properties_are_checked_by_name() -> None:
     assert asked(Modest, "termination", "quiet") == ["quiet", "termination"]
     verdict = check(Modest, n=1, properties="termination").violated["termination"]
@@ -63,6 +64,7 @@ def test_unclaimed_properties_are_checked_by_name() -> None:
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "induction", "simulate", "auto"])
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_a_note_lists_unclaimed_properties(engine: str) -> None:
     run = check(Modest, n=1, engine=engine, seconds=0.5 if engine == "simulate" else None)
     assert not run.violated

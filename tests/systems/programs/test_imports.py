@@ -413,12 +413,14 @@ def write_doubler(directory, head, members=""):
     return path
 
 
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_the_scope_names_compiled_packages(install, tmp_path):
     run = check(write_doubler(tmp_path, install("leaky")), n=2)
     assert run.holds and "the compiled package leaky only computes" in str(run.model._tables.behavior.world.assumptions)
 
 
 @pytest.mark.middle
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install, tmp_path, monkeypatch):
     head = install("leaky")
     monkeypatch.setattr(kernel, "guard", lambda: None)

@@ -182,6 +182,7 @@ def holds_with_few_nodes(cls: type[Model]) -> bool:
 @pytest.mark.soundness
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 def test_runs_are_proved_to_end_well_exactly_if_they_do(kind: str, seed: int) -> None:
     random = Random(f"{kind} {seed}")
     rules, right, wrong = KINDS[kind]
