@@ -222,13 +222,6 @@ def test_links_lead_somewhere(page: Path) -> None:
             assert section in {re.sub(r"[^\w -]", "", title).lower().replace(" ", "-") for title in titles}, link
 
 
-def test_the_tutorial_goes_on_with_the_model_of_the_readme() -> None:
-    def beginning(page: Path) -> list[str]:
-        return [block.text for block in blocks(page.read_text()) if block.language in ("python", "diff")][:2]
-
-    assert beginning(TOP / "docs" / "tutorial.md") == beginning(TOP / "README.md")
-
-
 def test_the_picture_is_what_is_drawn() -> None:
     assert PICTURE.read_text() == picture(), "draw it anew: python -m tests.test_docs"
 

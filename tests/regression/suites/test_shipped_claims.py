@@ -88,7 +88,8 @@ def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
             assert recorded_nodes(model, 1, name, Outcome.VIOLATED), (model, name)
             continue
 
-        nodes, by_chance, proved = re.fullmatch(r"✓ (\d+)(, with probability 1)?(; Z3: every n)?", cell).groups()
+        parts = re.fullmatch(r"✓ n=(\d+)(, with probability 1)?(; proved for every n)?", cell)
+        nodes, by_chance, proved = parts.groups()
         for crashes in (1, 2) if model in TOLERANT else (1,):
             assert max(recorded_nodes(model, crashes, name, Outcome.HOLDS)) == int(nodes), (model, name, crashes)
         assert bool(recorded_nodes(model, 1, name, Outcome.HOLDS, "every-n")) == bool(proved), (model, name)
