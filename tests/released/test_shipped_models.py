@@ -6,6 +6,7 @@ The exceptions are those in ``checking/loading/corrections.py``, of which ``conc
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -98,4 +99,6 @@ def test_a_suite_with_a_fault_that_has_no_effect() -> None:
 
 def test_the_docs_name_each_correction() -> None:
     page = (HERE.parents[1] / "docs" / "upgrading.md").read_text()
-    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.version} | {one.description} |" not in page] == []
+    listed = re.findall(r"`(\w+)` \((.+?)\)", page.partition("## Corrected shipped models")[2])
+    named = {(model, version) for model, versions in listed for version in re.findall(r"[\d.]+", versions)}
+    assert named == {(one.model, one.version) for one in CORRECTIONS}

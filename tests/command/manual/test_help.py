@@ -96,7 +96,7 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("@rule", 'language.md, "Rules and guards"'),
         ("set", 'language.md, "Types and variables"'),
         ("Counter", 'bounds.md, "Unbounded counters"'),
-        ("timer", 'time-and-services.md, "Time"'),
+        ("timer", 'time-and-services.md, "Leases"'),
         ("Fifo", 'language.md, "Types and variables"'),
         ("FIFO", 'language.md, "Messages"'),
         ("network", 'language.md, "Messages"'),

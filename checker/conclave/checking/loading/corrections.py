@@ -37,7 +37,7 @@ class Correction:
 
 
 _NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0"}
-_NO_PROGRESS = "a property is unknown if runs only get to the horizon without what it demands"
+_NO_PROGRESS = "a temporal property is unknown if a bound ends the runs before they reach its goal"
 
 CORRECTIONS = (
     Correction(
