@@ -59,9 +59,9 @@ def classic_cells():
     """Yield the model, the property and the text of each cell."""
     section = README.read_text().partition("## The classic algorithms")[2].partition("\n## ")[0]
     head, _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("|")]
-    for _, model, _, *cells in rows:
-        for name, cell in zip(head[3:], cells, strict=True):
-            yield model.strip("`"), name, cell
+    for algorithm, *cells, _ in rows:
+        for name, cell in zip(head[1:-1], cells, strict=True):
+            yield algorithm.split("`")[1], name, cell
 
 
 def shows(entry: Configuration, crashes: int, name: str, outcome: Outcome) -> bool:
