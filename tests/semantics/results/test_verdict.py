@@ -71,7 +71,7 @@ def test_no_verdict_is_made_unknown_by_hand() -> None:
     suspects = {file: text for file, text in sources.items() if "semantics.results.verdict" in text}
     found = {(file, name) for file, text in suspects.items() for name in made_unknown_by_hand(text)}
     symbolic_results = {
-        ("checking/adapters/symbolic/engine.py", "by_ends"),
+        ("checking/adapters/symbolic/temporal.py", "result"),
         ("engines/smt/symbolic_engines.py", "result"),
     }
     assert found == symbolic_results

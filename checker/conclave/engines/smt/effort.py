@@ -1,6 +1,7 @@
 """Options and resource limits of the symbolic engines. This module does not import Z3."""
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 BOUNDED = "bmc"
 INDUCTION = "induction"
@@ -30,3 +31,10 @@ class Effort:
     rounds_only: bool = False
     wants_invariant: bool = False
     is_quick: bool = False
+
+
+class Stage(NamedTuple):
+    """One of ``METHODS``, and how hard it tries."""
+
+    method: str
+    effort: Effort

@@ -12,7 +12,7 @@ from dataclasses import replace
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
-from conclave.checking.adapters.symbolic.engine import TRY_PROOFS, BoundedSearchEngine
+from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
@@ -25,9 +25,12 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run
 
 SOLVER_SECONDS = 60.0
-"""The default time limit of the solvers if the model has too many initial states for the explorer."""
+"""The default time limit of the solvers if the model has too many initial states for the explorer.
+
+They may never end by themselves. The value is what a user will wait for, and no benchmark depends on it.
+"""
 _MIN_BYTES = 1 << 30
-"""With less memory, the explorer needs all of it."""
+"""With less memory, the explorer needs all of it. No benchmark runs with so little."""
 
 
 class AutoEngine(Engine):
@@ -74,7 +77,9 @@ def _search_and_look(request: Request) -> Run:
 
 def _check_with_solvers(request: Request) -> Run:
     if request.deadline.seconds is None:
-        BoundedSearchEngine().prepare(request)  # fail early if compiling would take minutes
+        from conclave.checking.adapters.symbolic.query import compile_query
+
+        compile_query(request, BOUNDED)  # fail early if compiling would take minutes
         request = replace(request, deadline=Deadline(SOLVER_SECONDS))
     result = run_engine(replace(request, options={TRY_PROOFS.name: True}, is_bounded=True), BOUNDED)
     problem = too_many_initial(request.model, with_remedy=any(verdict.cause for verdict in result.verdicts))

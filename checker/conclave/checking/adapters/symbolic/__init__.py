@@ -1,6 +1,8 @@
 """The engines ``bmc``, ``pdr`` and ``induction``, which ask the solvers in ``engines/smt/``.
 
-Start with ``engine.py``, which has all three. ``finite_runs.py`` reduces an LTL formula to a property of final
-states, ``growing_counters.py`` gives counters absolute values for bounded searches, and ``lemma_verdicts.py`` makes
-verdicts of the proofs from a model's lemmas.
+Start with ``engine.py``, which says what each engine tries, and ``stages.py``, which shares the time among attempts.
+
+- One attempt: ``query.py`` decides a state property, and ``temporal.py`` an LTL formula.
+- Their reductions: ``finite_runs.py`` from LTL to final states, and ``growing_counters.py`` to absolute counters.
+- Proofs from a model's lemmas: ``lemma_verdicts.py``; ``lemmas_first.py`` chooses between them and other verdicts.
 """

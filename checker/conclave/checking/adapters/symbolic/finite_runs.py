@@ -23,6 +23,7 @@ from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 _RUNS = 30
 _RUN_STEPS = 500
+"""With too few or too short runs the solver is asked, and a verdict may become unknown. The values are not tuned."""
 
 
 class FinalStateCheck:
