@@ -8,7 +8,7 @@ import pytest
 
 from conclave import Election, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.adapters.auto import portfolio
+from conclave.checking.adapters.auto import portfolio, stopping
 from conclave.checking.adapters.auto.account import with_next_step
 from conclave.checking.adapters.auto.race import Race
 from conclave.checking.run_engine import run_engine
@@ -45,7 +45,7 @@ def among(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
     monkeypatch.setattr(
         portfolio, "entrants_for", lambda request: [e for e in entrants_for(request) if e.name in names]
     )
-    monkeypatch.setattr(portfolio, "ENDLESS_PATIENCE_SECONDS", 600)
+    monkeypatch.setattr(stopping, "ENDLESS_PATIENCE_SECONDS", 600)
 
 
 @pytest.mark.parametrize("seconds", [None, 600])
@@ -120,7 +120,7 @@ def test_the_end_of_the_time_is_kept_for_a_proof_that_has_to_be_tested(timing, i
         assert (asked.deadline.remaining == 0) == is_stopped
         return all_unknown(asked, "explorer", Stop(Cause.TIME, "out of time"))
 
-    monkeypatch.setattr(portfolio, "_RESERVED_SECONDS", 100)
+    monkeypatch.setattr(stopping, "_RESERVED_SECONDS", 100)
     bmc_says(monkeypatch, Outcome.HOLDS)
     assert portfolio.Portfolio(request).check(search).verdict("uniqueness").outcome is Outcome.HOLDS
 

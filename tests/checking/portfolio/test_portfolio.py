@@ -11,7 +11,7 @@ import pytest
 from conclave import Map, Model, Network, Range, Var, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto import portfolio as auto
-from conclave.checking.adapters.auto import worker
+from conclave.checking.adapters.auto import stopping, worker
 from conclave.checking.adapters.auto.race import Race
 from conclave.checking.adapters.explorer import graph_analysis
 from conclave.checking.run_engine import run_engine
@@ -84,8 +84,8 @@ def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch)
     monkeypatch.setattr(worker, "covers", lambda verdict: verdict.property != "no model error")
     run = run_engine(request([]), "auto")
     assert run.verdict("ends").outcome is Outcome.HOLDS
-    assert run.verdict("no model error").cause is auto.TOO_MANY_STATES.cause
-    assert run.verdict("no model error").reason.startswith(auto.WILL_NOT_FIT)
+    assert run.verdict("no model error").cause is stopping.TOO_MANY_STATES.cause
+    assert run.verdict("no model error").reason.startswith(stopping.WILL_NOT_FIT)
 
 
 def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) -> None:

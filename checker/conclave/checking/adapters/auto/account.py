@@ -23,17 +23,27 @@ def with_next_step(result: Run, race: Race) -> Run:
         replace(v, reason=f"{v.reason}. Tried: {attempts}") if v.property in names else v for v in result.verdicts
     ]
 
-    stated = [name for name in names if name != NO_MODEL_ERROR.name] or names
-    candidates = [entrant for entrant in race.entrants if not entrant.ending and entrant.decidable & {*stated}]
-    notes = list(result.notes)
-    candidates.sort(key=lambda entrant: (not entrant.role.proves, not entrant.is_promising, -entrant.share))
-    best = next((entrant for entrant in candidates if not _refuses(entrant, result.model)), None)
-    if best is not None:
-        parameters = [f"{name}={value}" for name, value in result.parameters.items()]
-        selection = [word for name in stated if name in best.decidable for word in ("--property", name)]
-        command = shlex.join(["conclave", "run", result.name, *parameters, "--engine", best.name, *selection])
-        notes.append(f"most promising: {command}")
-    return replace(result, verdicts=tuple(verdicts), notes=tuple(notes))
+    command = _most_promising_command(result, race, names)
+    notes = result.notes if command is None else (*result.notes, f"most promising: {command}")
+    return replace(result, verdicts=tuple(verdicts), notes=notes)
+
+
+def _most_promising_command(result: Run, race: Race, unknown: list[str]) -> str | None:
+    """Return the command that gives one engine all the time, unless all have given up."""
+    # Few provers exclude all model errors, so asking for that would spoil their chances with the other properties.
+    wanted = [name for name in unknown if name != NO_MODEL_ERROR.name] or unknown
+    for entrant in sorted(race.entrants, key=_prospects, reverse=True):
+        names = [name for name in wanted if name in entrant.decidable]
+        if names and not entrant.ending and not _refuses(entrant, result.model):
+            parameters = [f"{name}={value}" for name, value in result.parameters.items()]
+            selection = [word for name in names for word in ("--property", name)]
+            return shlex.join(["conclave", "run", result.name, *parameters, "--engine", entrant.name, *selection])
+    return None
+
+
+def _prospects(entrant: Entrant) -> tuple[bool, bool, float]:
+    """Provers come first: a property that has survived so long probably holds."""
+    return entrant.role.proves, entrant.is_promising, entrant.share
 
 
 def with_growth_note(result: Run, searched: Run) -> Run:

@@ -1,8 +1,10 @@
 """Runs the explorer in this process and other engines in workers, until every property is decided.
 
-No thread coordinates them. The portfolio acts whenever the explorer reports progress or polls its deadline: it then
-collects the workers' answers, and hands out turns as ``race.py`` prescribes. At the end, their answers are merged
-with the explorer's, and a contradiction is an error.
+This is only the mechanism: ``race.py`` says who gets a turn, and ``stopping.py`` when the check ends.
+
+The explorer is not a worker like the others, because most checks end within a second and should pay for no process.
+Nor is there a coordinating thread, which would fork at arbitrary points of the explorer's work. Instead, the portfolio
+acts whenever the explorer reports progress or polls its deadline, and stops the explorer by cancelling that deadline.
 """
 
 from __future__ import annotations
@@ -19,43 +21,27 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfT
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
-from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Entrant, Race
+from conclave.checking.adapters.auto.answers import Answers
+from conclave.checking.adapters.auto.race import Entrant, Race, SearchState
+from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
 from conclave.checking.engine import engines
-from conclave.checking.shared_counterexamples import refutations
-from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
-from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.checking.verdicts.unknown import all_unknown, out_of_time
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import (
-    ALL_DECIDED,
-    SEARCH_ON,
     STOPPED_AT_ERROR,
     Outcome,
     Run,
     Stop,
     Verdict,
-    withheld,
 )
 
 if TYPE_CHECKING:
     from conclave.checking.adapters.auto.worker import Answer
-
-TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
-ENDLESS_PATIENCE_SECONDS = 10.0
-"""Without a time limit, the provers get this long if the states do not end. The remedy for that must not wait long."""
-STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
-_SECONDS_AFTER_VIOLATION = 20.0
-"""With less, the other engines would not get their first turns at the remaining properties."""
-_LONG_SEARCH_SECONDS = 60.0
-"""A search that expects to end sooner goes on after a violation, since it decides all the rest."""
-_RESERVED_SECONDS = 5.0
-_RESERVED_SHARE = 0.08
-"""The end of a time limit is kept for the tests beyond the horizon or the timing, without which a proof is lost."""
 
 
 def has_endless_states(result: Run) -> bool:
@@ -72,6 +58,8 @@ def entrants_for(request: Request) -> list[Entrant]:
 
 
 class Portfolio:
+    """One check by the default engine."""
+
     def __init__(self, request: Request) -> None:
         self._request = request
         self._deadline = Deadline(
@@ -87,20 +75,15 @@ class Portfolio:
         started = time.thread_time()
         self._race.explorer.clock = lambda: time.thread_time() - started
         self._thread = threading.get_ident()
-        self._next_poll = math.inf
+        self._next_poll: float | None = None
+        """When the workers are due to be heard; None unless some are at work."""
 
         self._progress = Progress(request.title, limit=request.memory)
         self._has_workers = False
-        self._is_endless = False
         self._activity = ""
         self._left_out: set[str] = set()
-        self._answers: list[Answer] = []
-        self._replayed = 0
-        self._verdicts: list[Verdict] = []
-        self._unshared: list[Verdict] = []
-        """The violations whose runs have not yet been tried on the other properties."""
-        self._reported: set[str] = set()
-        self._patience = PATIENCE_SECONDS if request.deadline.seconds is None else math.inf
+        self._answers = Answers(request)
+        self._stop_policy = StopPolicy(request, self._race, self._answers)
         self._stop: Stop | None = None
         self._bug: InternalError | None = None
 
@@ -110,19 +93,12 @@ class Portfolio:
         try:
             result = self._search(search)
             if has_endless_states(result):
-                result = self._go_on_with_endless_states(result)
+                self._stop_policy.note_unbounded_model()
+                result = self._go_on_without_explorer(result, SearchState.UNBOUNDED)
             elif any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._has_workers:
-                result = self._go_on_without_explorer(result)
+                result = self._go_on_without_explorer(result, SearchState.OUT_OF_MEMORY)
         finally:
-            self._next_poll = math.inf
-            self._scheduler.give_turns(())
-            for entrant in self._race.entrants:
-                if entrant.worker is not None:
-                    entrant.worker.stop()
-                if entrant.seconds:
-                    entry = new_entry(entrant.name, self._request.model)
-                    answer = f"{entrant.answers} decided"
-                    record(replace(entry, seconds=entrant.seconds, answer=answer, is_in_background=True))
+            self._stop_workers()
 
         if self._bug is not None:
             raise self._bug
@@ -145,7 +121,7 @@ class Portfolio:
 
         callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": keep}
         if request.on_verdict is not None:
-            callbacks["on_verdict"] = self._report
+            callbacks["on_verdict"] = self._answers.report
         try:
             # With low thresholds the others come first: the explorer would finish a small model before they begin.
             self._race.explorer.seconds = threshold(0.0, low=16.0)
@@ -208,21 +184,14 @@ class Portfolio:
             self._request.deadline.run_scheduler()
             self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
 
-    def _go_on_with_endless_states(self, result: Run) -> Run:
-        self._is_endless = True
-        if self._request.deadline.seconds is None:
-            self._patience = min(self._patience, self._deadline.elapsed + ENDLESS_PATIENCE_SECONDS)
-        return self._go_on_without_explorer(result)
-
-    def _go_on_without_explorer(self, result: Run) -> Run:
-        self._race.is_searching = False
-        self._race.explorer.expected_seconds = math.inf
+    def _go_on_without_explorer(self, result: Run, state: SearchState) -> Run:
+        self._race.end_search(state)
         self._race.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
-        self._unshared += result.violated.values()
+        self._answers.add_counterexamples(result.violated.values())
         if result.interrupted or self._deadline.remaining == 0:
             return result
         try:
-            self._share_counterexamples()
+            self._answers.share_counterexamples(self._race)
             self._await_turn()
         except KeyboardInterrupt:
             return replace(result, interrupted=self._request.deadline.remaining != 0)
@@ -246,9 +215,21 @@ class Portfolio:
             except OSError as problem:
                 self._retire(entrant, f"its process could not start: {problem.strerror}")
 
+    def _stop_workers(self) -> None:
+        self._next_poll = None
+        self._scheduler.give_turns(())
+        for entrant in self._race.entrants:
+            if entrant.worker is not None:
+                entrant.worker.stop()
+            if entrant.seconds:
+                entry = new_entry(entrant.name, self._request.model)
+                answer = f"{entrant.answers} decided"
+                record(replace(entry, seconds=entrant.seconds, answer=answer, is_in_background=True))
+
     def _run_scheduler(self) -> None:
         """Keep the turns going while the explorer does not report: those of the engines, and those of the caller."""
-        if self._deadline.elapsed >= self._next_poll and threading.get_ident() == self._thread:
+        is_due = self._next_poll is not None and self._deadline.elapsed >= self._next_poll
+        if is_due and threading.get_ident() == self._thread:  # nothing here is thread-safe
             self._step()
         self._request.deadline.run_scheduler()
 
@@ -265,7 +246,7 @@ class Portfolio:
             self._race.undecided -= self._left_out
 
         self._scheduler.give_turns(filter(self._can_work, self._race.tasks()))
-        self._stop = self._stop or self._reason_to_stop()
+        self._stop = self._stop or self._stop_policy.reason_to_stop(self._progress)
         self._deadline.is_cancelled = self._stop is not None or self._bug is not None
 
     def _can_work(self, task: Task) -> bool:
@@ -299,11 +280,11 @@ class Portfolio:
             return
 
         self._scheduler.note(f"{entrant.name}: {message.property} {message.outcome.value}")
-        self._answers.append(message)
+        self._answers.add(message)
         entrant.answers += 1
         self._race.undecided.discard(message.property)
-        if message.outcome is Outcome.MODEL_ERROR:  # a violation that is as easy to find must not lose the race
-            self._patience = min(self._patience, 2 * self._deadline.elapsed)
+        if message.outcome is Outcome.MODEL_ERROR:
+            self._stop_policy.note_model_error()
 
     def _retire(self, entrant: Entrant, ending: str) -> None:
         entrant.ending = ending
@@ -311,106 +292,20 @@ class Portfolio:
         if entrant.worker is not None:
             entrant.worker.stop()
 
-    @property
-    def _has_model_error(self) -> bool:
-        return any(answer.outcome is Outcome.MODEL_ERROR for answer in self._answers)
-
-    def _reason_to_stop(self) -> Stop | None:
-        undecided = self._race.undecided
-        if undecided and self._is_rest_reserved():
-            return out_of_time(self._deadline)
-        if not self._race.is_searching:
-            return TOO_MANY_STATES if self._is_late or not self._is_anybody_awaited() else None
-        if self._request.selection.names <= {*self._progress.violated}:
-            return None  # the explorer stops by itself once it has the clearest counterexample
-        if (self._answers or self._verdicts) and not undecided:
-            return ALL_DECIDED
-        if self._is_violation_enough():
-            return STOPPED_AT_VIOLATION
-        return TOO_MANY_STATES if self._is_search_in_vain() else None
-
-    @property
-    def _is_late(self) -> bool:
-        return self._deadline.elapsed > self._patience
-
-    def _is_search_in_vain(self) -> bool:
-        """A search whose states will not fit proves nothing, but it may still refute a state property."""
-        if self._progress.will_fit:
-            return False
-        undecided = self._race.undecided
-        may_refute = not self._has_model_error and not undecided <= {NO_MODEL_ERROR.name, *self._temporal}
-        if self._is_late and not may_refute:
-            return True
-        is_proof_near = any(entrant.is_promising for entrant in self._race.useful)
-        return bool(self._answers) and undecided == {NO_MODEL_ERROR.name} and not is_proof_near
-
-    def _is_violation_enough(self) -> bool:
-        """Return whether a user who has a counterexample would have to wait long for the other verdicts."""
-        if not self._request.is_interactive or self._request.deadline.seconds is not None:
-            return False
-        is_refuted = bool(self._progress.violated) or any(one.outcome is Outcome.VIOLATED for one in self._answers)
-        is_long = self._race.explorer.expected_seconds > _LONG_SEARCH_SECONDS
-        return is_refuted and is_long and self._deadline.elapsed > _SECONDS_AFTER_VIOLATION
-
-    def _is_rest_reserved(self) -> bool:
-        limit = self._request.deadline
-        if limit.seconds is None or limit.seconds - limit.elapsed > min(
-            _RESERVED_SECONDS, _RESERVED_SHARE * limit.seconds
-        ):
-            return False
-        is_sampled = has_unstated_budget(self._request.model)
-        return any(v.outcome is Outcome.HOLDS and (v.horizon or is_sampled) for v in self._verdicts)
-
-    def _is_anybody_awaited(self) -> bool:
-        """Return whether the check goes on without the explorer. Only a time limit ends the search for violations."""
-        has_limit = self._request.deadline.seconds is not None
-        wants_violations = not self._is_endless or (has_limit and self._race.undecided != {NO_MODEL_ERROR.name})
-        return any(wants_violations or entrant.role.proves for entrant in self._race.useful)
-
     # The results.
 
-    def _report(self, verdict: Verdict) -> None:
-        if verdict.property in self._reported:
-            return
-        self._reported.add(verdict.property)
-        if verdict.outcome is Outcome.VIOLATED:
-            self._unshared.append(verdict)
-        if self._request.on_verdict is not None:
-            self._request.on_verdict(verdict)
-
-    def _replay_answers(self) -> None:
-        for answer in self._answers[self._replayed :]:
-            verdict = replace(answer.verdict(self._request.model), is_beside_explorer=True)
-            self._verdicts.append(verdict)
-            self._replayed += 1
-            if verdict.outcome is Outcome.VIOLATED:
-                self._report(verdict)
-
-    def _share_counterexamples(self) -> None:
-        """Let no engine go on with a property that a known run refutes."""
-        while self._unshared:
-            source = self._unshared.pop()
-            for verdict in refutations(self._request, self._race.undecided, [source]):
-                self._verdicts.append(replace(verdict, is_beside_explorer=source.is_beside_explorer))
-                self._race.undecided.discard(verdict.property)
-
     def _forward(self, progress: Progress) -> None:
-        self._replay_answers()
+        self._answers.replay()
         if self._has_workers:
-            self._share_counterexamples()
+            self._answers.share_counterexamples(self._race)
         if self._request.on_progress is not None:
-            refuted = [verdict.property for verdict in self._verdicts if verdict.outcome is Outcome.VIOLATED]
-            violated = tuple(dict.fromkeys([*self._progress.violated, *refuted]))
+            violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
             self._request.on_progress(replace(progress, violated=violated))
 
     def _merged(self, searched: Run) -> Run:
         from conclave.checking.adapters.auto.account import with_growth_note, with_next_step
-        from conclave.semantics.results.merging import merge
 
-        self._replay_answers()
-        result = merge(self._without_refuted_spreads(searched), self._verdicts)
-        others = {verdict.property for verdict in result.verdicts if verdict.is_beside_explorer}
-        result = replace(result, looked_beyond=result.looked_beyond - others)
+        result = self._answers.merged_with(searched)
         verdicts = [self._with_reason(verdict) for verdict in result.verdicts]
 
         requested = [verdict for verdict in verdicts if verdict.property in self._request.selection.names]
@@ -420,16 +315,12 @@ class Portfolio:
         result = with_growth_note(replace(result, verdicts=tuple(verdicts)), searched)
         return with_next_step(result, self._race)
 
-    def _without_refuted_spreads(self, searched: Run) -> Run:
-        """What holds in the counted copy, up to a spread, may fail in a run of the model with a wider one."""
-        refuted = {verdict.property for verdict in self._verdicts if verdict.outcome is Outcome.VIOLATED}
-        refuted &= searched.looked_beyond
-        stop = Stop(Cause.HORIZON, "it fails beyond the horizon")
-        return withheld(searched, stop, lambda verdict: verdict.property in refuted and verdict.trace is None)
-
     def _with_reason(self, verdict: Verdict) -> Verdict:
-        """Say why the search was cancelled. For too many states, the explorer's own reason has more advice."""
-        stop = STOPPED_AT_ERROR if self._stop and self._has_model_error else self._stop
-        if verdict.is_final or stop is None or verdict.cause is stop.cause is Cause.MEMORY or self._is_endless:
+        """Say why the check was stopped. The explorer takes its cancelled deadline for a lack of time."""
+        if verdict.is_final or self._stop is None or self._race.search is SearchState.UNBOUNDED:
             return verdict
-        return verdict.as_unknown(stop)
+        if Outcome.MODEL_ERROR in self._answers.outcomes:
+            return verdict.as_unknown(STOPPED_AT_ERROR)
+        if verdict.cause is Cause.MEMORY and self._stop.cause is Cause.MEMORY:
+            return verdict  # the explorer's own reason has more advice
+        return verdict.as_unknown(self._stop)

@@ -1,8 +1,17 @@
 """The policy of the default engine: which engines compete for the cores, and with which shares. It runs nothing.
 
-``Race.outlook`` sums up the explorer's forecast, and ``Race.tasks`` draws the consequences. All times are an engine's
-own processor time. ``python -m benchmarks.policy`` shows at once what a change of a constant does to long checks;
-the rows that are named here are those of ``python -m benchmarks --brief``.
+``Race.outlook`` sums up the explorer's forecast, and ``Race.tasks`` draws the consequences. A check has three phases:
+
+1. The explorer works alone.
+2. If it expects to take a while, ``por`` gets a short *trial*: its reduction mostly helps at once or not at all.
+3. All engines take turns. One that reports that it is close to a proof is *promising*, and gets a larger share.
+
+Equal shares from the start would slow the common case, a search that fits, by the number of engines. Choosing one
+engine from the text of a model would fail, since the best one changes with n and the faults.
+
+The constants are an engine's own processor time, or a share relative to the explorer's usual 1. They affect only how
+soon a verdict comes. The questions that they name are those of ``python -m benchmarks.policy``, with or without
+``--held-out``, which replays recorded engines in seconds; the effects are those of half or twice the value.
 """
 
 from __future__ import annotations
@@ -18,45 +27,62 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, POR, SIMULATE
 
 HEAD_START_SECONDS = 1.5
-"""The explorer has this long whatever it forecasts. With less, the output of small checks varies from run to run."""
+"""The explorer has this long whatever it forecasts. With less, the output of small checks varies from run to run.
+With more, the violation of ``paxos n=5 disk=false`` takes twice as long."""
 _SHORT_SECONDS = 6.0
-"""A search that ends by then works alone. With less, the large rows of Bully and Ring lose a second to the others."""
+"""A search that ends by then works alone. Less slows ``zookeeper n=3``; more slows ``paxos-any-vote-taken-over``."""
 PATIENCE_SECONDS = 120.0
-"""A longer search is hopeless. Without a time limit, the other engines get this long for what it will not decide."""
-_TIME_LIMIT_SHARE = 1 / 3
-"""A search is in reach if it expects to take this share of the limit. Forecasts are low: with more, time runs out."""
+"""A longer search is hopeless. Less slows ``hasty.py n=5``. ``stopping.py`` waits this long for the other engines."""
 _OPENING_SECONDS = 4.0
-"""Then an engine has its ``long_share``. With less, ``simulate`` misses the violations of ``benchmarks.policy``."""
+"""Then an engine has its ``long_share``. With less, ``simulate`` misses the lasso of ``paxos n=5 crashes=1``."""
 
 _TRIAL_SECONDS = 1.2
-"""The trial of ``por``. With less, it ends before Chang-Roberts n=20 is decided. A trial in vain loses all of it."""
+"""The trial of ``por``. With less, it ends before ``vote.py n=5`` is decided. More is lost on ``tally.py n=5``."""
 _TRIAL_SHARE = 32.0
-"""Puts the trial before any search that it could shorten."""
+"""Puts the trial before any search that it could shorten. Less slows ``chang-roberts n=14``."""
 _HIGH_CONCURRENCY = 0.75
-"""If this share of the pairs of steps commute, a trial mostly succeeds. With less, VR pays for one in vain."""
+"""If this share of the pairs of steps commute, even a short search is interrupted for a trial.
+With less, ``paxos n=5 disk=false`` takes twice as long; with more, ``ring n=6`` does."""
 _QUICK_TRIAL_SECONDS = 0.5
-"""What such a trial takes. With less, it interrupts searches that would end sooner; with more, rings wait."""
+"""What such a trial takes. With less, it interrupts searches that would end sooner; with more, ``ring n=6`` waits."""
 
 _PROMISE_FACTOR = 8.0
-"""Multiplies the share of an engine that is on its way to a proof, and divides that of one that saves no time."""
+"""Multiplies the share of a promising engine, and divides that of one that saves no time. Less slows ``raft n=5``."""
+_PROMISING_SHARE = 24.0
+"""The share of every promising engine beside a hopeless search. It is the same for all, since many still fail.
+Less slows ``zookeeper n=5`` by half, and more does that to ``kraft.py n=5``."""
+
+# The benchmark notices none of the following. ``tests/checking/portfolio/test_policy.py`` sets rough bounds on the time
+# that they give each engine, except for the first, which nothing tests.
+
+_TIME_LIMIT_SHARE = 1 / 3
+"""A search is in reach if it expects to take this share of the limit. Forecasts are low: with more, time runs out."""
 _HOPELESS_SHARE = 0.5
 """The share of a hopeless search, which may still find a counterexample. More delays every proof."""
-_PROMISING_SHARE = 24.0
-"""Beside such a search, all promises count the same: many are not kept."""
 _FORECAST_SECONDS = 12.0
-"""For so long, the explorer keeps up with them. With less, ``chang-roberts-tolerant n=5 crashes=1`` stays unknown."""
+"""The explorer keeps up with promising engines for this long.
+With less, ``conclave run chang-roberts-tolerant n=5 crashes=1`` stays unknown."""
 
 _TIMED_SECONDS = 60.0
 """With durations, the explorer is favored for this long. With less, it is cut off in checks of five nodes."""
 _TIMED_OPENING_SECONDS = 2.0
 """Meanwhile, ``simulate`` and ``por`` have this long to show their use. With less, they only compile."""
 _RUNNER_UP_SHARE = 0.5
-"""The share of an engine with a chance. With less, ``every-n`` has under 16 s of a minute for a proof."""
+"""The share of an engine that may still win. With less, ``every-n`` has under 16 s of a minute for a proof."""
 _OUTSIDER_SHARE = 1 / 32
 """The share of each other engine. Together they take a tenth of the time."""
 
 _PARALLEL_CORES = 2
 """The explorer can use all cores. It counts as this many, so that a larger machine runs all engines at once."""
+
+
+class SearchState(Enum):
+    """Whether the explorer is at work, or why the others go on without it."""
+
+    RUNNING = auto()
+    OUT_OF_MEMORY = auto()
+    UNBOUNDED = auto()
+    """Something in the model grows forever."""
 
 
 class Outlook(Enum):
@@ -76,7 +102,8 @@ class Entrant(Task):
     """An engine beside the explorer.
 
     decidable: the properties that it may decide.
-    ending: why it takes no more turns.
+    ending: why it takes no more turns, for the user; empty while it does.
+    answers: the number of properties that it has decided.
     """
 
     role: PortfolioRole = field(kw_only=True)
@@ -87,7 +114,7 @@ class Entrant(Task):
 
 
 class Race:
-    """undecided: the requested properties that have no answer yet."""
+    """The engines of one check. ``undecided`` has the requested properties without an answer."""
 
     def __init__(
         self,
@@ -101,7 +128,7 @@ class Race:
         self._has_forecast = False
         self._is_concurrent = False
         self._is_worth_reducing = False
-        self.is_searching = True
+        self.search = SearchState.RUNNING
         self.undecided = set(requested)
         self._requested = frozenset(self.undecided)
         self.entrants = list(entrants)
@@ -109,9 +136,22 @@ class Race:
 
     @property
     def useful(self) -> list[Entrant]:
+        """The engines that may still decide something."""
         return [entrant for entrant in self.entrants if not entrant.ending and entrant.decidable & self.undecided]
 
+    @property
+    def is_only_model_error_open(self) -> bool:
+        return self.undecided == {NO_MODEL_ERROR.name}
+
     # The explorer.
+
+    @property
+    def is_searching(self) -> bool:
+        return self.search is SearchState.RUNNING
+
+    def end_search(self, state: SearchState) -> None:
+        self.search = state
+        self.explorer.expected_seconds = math.inf
 
     def take_forecast(self, wall_seconds: float, elapsed: float = 0.0, concurrency: float = 0.0) -> None:
         """Note how long the explorer expects to take in all. A busy machine must not make a model look large."""
@@ -153,12 +193,12 @@ class Race:
 
     @property
     def _is_explorer_favored(self) -> bool:
-        """With durations, the provers drown in clocks. And forecasts are far too high, as each instant fans out."""
+        """With durations, the clocks make proofs rare. And forecasts are far too high, so they are ignored."""
         return self._has_durations and self.is_searching and self.explorer.seconds < _TIMED_SECONDS
 
     @property
     def _needs_better_forecast(self) -> bool:
-        """Early forecasts are the worst. Unless a proof suffices, promises must not keep it from making later ones."""
+        """Early forecasts are unreliable. If the search is needed, promising engines must not starve it for one."""
         is_opening = self.is_searching and self.explorer.seconds < _FORECAST_SECONDS
         has_rival = any(entrant.is_promising and entrant.name != POR for entrant in self.useful)
         return is_opening and has_rival and NO_MODEL_ERROR.name in self.undecided
@@ -224,7 +264,7 @@ class Race:
         """Return whether the check waits for the explorer anyway. It mostly takes a search to exclude model errors."""
         if entrant.name == POR and NO_MODEL_ERROR.name in entrant.decidable:
             return False
-        if self.undecided == {NO_MODEL_ERROR.name} != self._requested:
+        if self.is_only_model_error_open and len(self._requested) > 1:
             return True  # the explorer either finishes, or finds that its states will not fit
         return NO_MODEL_ERROR.name in self._requested and self.outlook in (Outlook.SHORT, Outlook.IN_REACH)
 

@@ -1,0 +1,122 @@
+"""Decides when the default engine stops before the explorer has ended by itself. It runs nothing.
+
+Stopping can only leave a property unknown, so no rule here affects soundness. The rules weigh the user's time against
+the chance of another verdict. Waiting for the explorer would be simpler, but it may fill the memory for minutes after
+other engines have answered. The constants are judgments of what a user will wait for: no benchmark measures them, and
+``tests/checking/portfolio/`` sets its own values.
+"""
+
+from __future__ import annotations
+
+from conclave.base.deadline import Cause
+from conclave.checking.adapters.auto.answers import Answers
+from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Race, SearchState
+from conclave.checking.verdicts.unknown import WILL_NOT_FIT, out_of_time
+from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import (
+    ALL_DECIDED,
+    SEARCH_ON,
+    Outcome,
+    Stop,
+)
+
+TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
+STOPPED_AT_VIOLATION = Stop(Cause.TIME, "the search stopped after a violation; fix that first, or give --seconds")
+
+ENDLESS_PATIENCE_SECONDS = 10.0
+"""Without a time limit, the provers get this long on an unbounded model. More delays the advice on how to bound it."""
+_SECONDS_AFTER_VIOLATION = 20.0
+"""A check with a violation lasts this long. With less, the other engines get no turn at the remaining properties."""
+_LONG_SEARCH_SECONDS = 60.0
+"""A search that expects to end sooner goes on after a violation. With less, more properties stay unknown."""
+_RESERVED_SECONDS = 5.0
+_RESERVED_SHARE = 0.08
+"""The smaller of these is kept at the end of a time limit to test proofs beyond the horizon and under other timing.
+
+With less, those tests are cut off and the proof is lost. With more, a search that would just finish is cut off.
+"""
+
+
+class StopPolicy:
+    """Reads the ``race`` and the ``answers`` of one check, and changes neither."""
+
+    def __init__(self, request: Request, race: Race, answers: Answers) -> None:
+        self._request = request
+        self._deadline = request.deadline
+        self._race = race
+        self._answers = answers
+        self._has_time_limit = request.deadline.seconds is not None
+        self._give_up_at = None if self._has_time_limit else PATIENCE_SECONDS
+        """The time after which the other engines are not awaited for what the explorer cannot decide."""
+
+    def note_model_error(self) -> None:
+        """Allow as much time again, so that the error hides no violation that is as easy to find."""
+        self._wait_at_most(self._deadline.elapsed)
+
+    def note_unbounded_model(self) -> None:
+        if not self._has_time_limit:
+            self._wait_at_most(ENDLESS_PATIENCE_SECONDS)
+
+    def _wait_at_most(self, seconds: float) -> None:
+        end = self._deadline.elapsed + seconds
+        if self._give_up_at is None or end < self._give_up_at:
+            self._give_up_at = end
+
+    def reason_to_stop(self, progress: Progress) -> Stop | None:
+        """Return None if the check goes on. ``progress`` is the explorer's last report on its search."""
+        race = self._race
+        if race.undecided and self._needs_time_to_test_proofs():
+            return out_of_time(self._deadline)
+        if not race.is_searching:
+            return TOO_MANY_STATES if self._is_late or not self._is_any_engine_awaited() else None
+        if self._request.selection.names.issubset(progress.violated):
+            return None  # the explorer stops by itself once it has the clearest counterexample
+        if not race.undecided and (self._answers.outcomes or self._answers.verdicts):
+            return ALL_DECIDED
+        if self._is_violation_enough(progress):
+            return STOPPED_AT_VIOLATION
+        if not progress.will_fit and not self._is_incomplete_search_useful():
+            return TOO_MANY_STATES
+        return None
+
+    @property
+    def _is_late(self) -> bool:
+        return self._give_up_at is not None and self._deadline.elapsed > self._give_up_at
+
+    def _needs_time_to_test_proofs(self) -> bool:
+        limit = self._deadline.seconds
+        if limit is None or limit - self._deadline.elapsed > min(_RESERVED_SECONDS, _RESERVED_SHARE * limit):
+            return False
+        has_other_timings = has_unstated_budget(self._request.model)
+        holding = (verdict for verdict in self._answers.verdicts if verdict.outcome is Outcome.HOLDS)
+        return any(verdict.horizon or has_other_timings for verdict in holding)
+
+    def _is_any_engine_awaited(self) -> bool:
+        """On an unbounded model, only a time limit would end the engines that look for violations."""
+        race = self._race
+        wants_violations = self._has_time_limit and not race.is_only_model_error_open
+        if race.search is SearchState.UNBOUNDED and not wants_violations:
+            return any(entrant.role.proves for entrant in race.useful)
+        return bool(race.useful)
+
+    def _is_violation_enough(self, progress: Progress) -> bool:
+        """Return whether a user who has a counterexample would have to wait long for the other verdicts."""
+        if not self._request.is_interactive or self._has_time_limit:
+            return False
+        is_refuted = bool(progress.violated) or Outcome.VIOLATED in self._answers.outcomes
+        is_long = self._race.explorer.expected_seconds > _LONG_SEARCH_SECONDS
+        return is_refuted and is_long and self._deadline.elapsed > _SECONDS_AFTER_VIOLATION
+
+    def _is_incomplete_search_useful(self) -> bool:
+        """A search whose states will not fit proves nothing, but it may still refute a state property."""
+        race = self._race
+        outcomes = self._answers.outcomes
+        is_invariant_open = any(prop.name in race.undecided for prop in self._request.selection.states)
+        may_refute = is_invariant_open and Outcome.MODEL_ERROR not in outcomes
+        if self._is_late and not may_refute:
+            return False
+        if outcomes and race.is_only_model_error_open:  # the user has all other answers, so wait only for a near proof
+            return any(entrant.is_promising for entrant in race.useful)
+        return True
