@@ -141,7 +141,7 @@ def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model
         return check_lemma_certificate(text, model, selection, origin, budget)
     if title == DIAGRAMS:
         require_bdd_library()
-        from conclave.checking.adapters.bdd.verdicts import check_bdd_certificate
+        from conclave.checking.adapters.bdd.certificates import check_bdd_certificate
 
         return check_bdd_certificate(text, model, origin, budget)
 

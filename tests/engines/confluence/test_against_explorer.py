@@ -10,9 +10,10 @@ import pytest
 
 from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
-from conclave.checking.adapters.por import verdicts as reduced_check
+from conclave.checking.adapters.por import proof
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
+from conclave.engines.bdd import forking
 from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
@@ -72,15 +73,15 @@ def test_random_protocols(seeds: range) -> None:
 @batches(20, full=600)
 def test_random_rings(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     """A node that hears from one other has a stubborn set whenever a message waits for it."""
-    sizes, prove = [], reduced_check.find_reduction
+    sizes, prove = [], proof.find_reduction
 
     def spy(*arguments):
         *_, reduction = prove(*arguments)
         sizes.append(len(reduction.stubborn))
         yield reduction
 
-    monkeypatch.setattr(reduced_check, "find_reduction", spy)
-    monkeypatch.setattr(reduced_check, "is_worker", lambda: True)  # so that it records in this process
+    monkeypatch.setattr(proof, "find_reduction", spy)
+    monkeypatch.setattr(forking, "is_worker", lambda: True)  # so that it records in this process
     shown = sum(map_examples(compare_protocol, protocols(is_ring=True), seeds=seeds), Counter())
     assert shown["states holds"] and sum(map(bool, sizes)) >= 5, (shown, sizes)
 

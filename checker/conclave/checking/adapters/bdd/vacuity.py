@@ -1,10 +1,10 @@
-"""Finds the temporal properties that hold vacuously, as far as an invariant shows it."""
+"""Finds the properties that hold vacuously, as far as an invariant shows it."""
 
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.engines.bdd.prover import Attempt
+from conclave.engines.bdd.prover import Attempt, Proved
 from conclave.engines.bdd.subject import ProofSubject
 from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.liveness.decide import find_vacuity
@@ -13,7 +13,7 @@ from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Always, CtlFormula, Formula, is_propositional, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.model import Model
-from conclave.language.properties import TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.semantics.transitions.state_formulas import StateFormulas
 
 
@@ -22,6 +22,20 @@ class Vacuity(NamedTuple):
 
     reason: str | None = None
     met_goal: Formula | None = None
+
+
+def state_vacuity(proved: Proved, prop: Property | TemporalProperty) -> str | None:
+    """Return why a state property holds vacuously, if it does. ``VacuityCheck`` has the temporal ones."""
+    if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
+        return None
+    if prop.name in proved.vacuous and prop.scope is not Scope.ALWAYS:
+        kind = "quiescent" if prop.scope is Scope.QUIESCENT else "terminal"
+        return f"no {kind} state is reachable"
+
+    is_trivial = next(p for p in proved.subject.system.predicates if p.name == prop.name).is_always_true
+    if is_trivial and prop.lacking is not None:
+        return prop.lacking.missing
+    return None
 
 
 class VacuityCheck:

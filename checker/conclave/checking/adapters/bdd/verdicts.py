@@ -1,4 +1,4 @@
-"""Verdicts of the BDD engine, and the check of its certificates.
+"""Verdicts of the BDD engine.
 
 ``BddCheck`` compiles the model once for each encoding of its links, from sets to exact queues, and takes the findings
 of the prover as they come. The interpreter replays each counterexample. Before a proof counts, random runs compare
@@ -15,7 +15,7 @@ from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, Interrupted, d
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
-from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck
+from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck, state_vacuity
 from conclave.checking.engine import timed_run
 from conclave.checking.in_worker import check_in_worker
 from conclave.checking.verdicts.certificates import save_certificate
@@ -23,28 +23,24 @@ from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import compilation_stopped, stopped_by
 from conclave.engines.audit.random_runs import RandomRunAudit
-from conclave.engines.bdd.confirm import ConfirmationScript, read_proof, verify
+from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
 from conclave.engines.bdd.discharge import Confirmation
 from conclave.engines.bdd.forking import release_managers
 from conclave.engines.bdd.prover import BddProver, Proved, Refuted
-from conclave.engines.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.engines.bdd.subject import ProofSubject, counter_limit_for, proof_subject
 from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.smt.certificate import CertificateSubject
 from conclave.engines.smt.limits import Limits
-from conclave.engines.smt.script import CertificateCheck
-from conclave.engines.smt.smtlib import NotSmtLib
-from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, SUPERSEDED, Property, Scope, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
-from conclave.semantics.requests.property_selection import PropertySelection, select_properties
+from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD
 from conclave.semantics.results.notes import DetailNote, certificate_note
@@ -61,13 +57,18 @@ from conclave.semantics.results.verdict import (
 )
 from conclave.semantics.traces.replay import ReplayError, replay
 
+# If Z3 gets less time or memory, more verdicts say "not wholly confirmed"; no outcome changes. With more, the user
+# waits longer, or loses the proof to a limit. The values are judgments, which no benchmark measures.
+
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
 BESIDE_EXPLORER_SECONDS = 15.0
 """Its time for all proofs together in the default engine, whose user waits for the first answer."""
-
 _WRAP_UP_SECONDS = 3.0
-"""Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
+_WRAP_UP_SHARE = 0.1
+"""Z3 leaves the larger of these before the deadline, so that the verdict is in time even from a worker process."""
+_CONFIRM_MEMORY_SHARE = 0.75
+"""Z3's part of what the diagrams leave. A worker that exceeds its memory is killed, which would lose the proof."""
 
 
 class BddCheck:
@@ -164,13 +165,13 @@ class BddCheck:
 
         for has_sets, limit in encodings:
             try:
-                yield _subject(model, chosen, has_sets, limit, lifts_link_bounds=True)
+                yield compile_subject(model, chosen, has_sets, limit, lifts_link_bounds=True)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
             except ModelMistake:  # the encoding may not fit; an invalid model raises again below
                 continue
 
-        yield _subject(model, chosen, has_sets=False, counter_limit=None)
+        yield compile_subject(model, chosen, has_sets=False, counter_limit=None)
 
     def _accept(self, verdict: Verdict, prover: BddProver) -> None:
         self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
@@ -223,47 +224,39 @@ class BddCheck:
 
         self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
-        limits = self._confirmation_limits(prover, names)
-        # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.
-        script = None if self._certificate is None else ConfirmationScript(subject, proved.proof)
-        try:
-            with deadline_scope(limits):
-                script = script or ConfirmationScript(subject, proved.proof)
-                check = script.confirm(limits, self._request.threads)
-        except GaveUp as problem:
-            check = Confirmation(0, 0, stopped=problem)
-        self._confirmation_seconds += limits.elapsed
-
+        script, check = self._confirm(proved, self._confirmation_limits(prover, names))
         if check.refuted:
             reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
             prover.reasons |= dict.fromkeys(names, reason)
             return []
 
         self._audit.confirm(names, self._request.deadline.elapsed)
-        horizon = subject.system.horizon if proved.meets_horizon else ()
-        confirmed = names
-        if check.stopped is not None:
-            has_invariant = script is not None and check.proved >= len(script.of_states)
-            confirmed = [name for name in names if has_invariant and isinstance(self._properties[name], Property)]
-
-        builders: dict[str, VerdictBuilder] = {}
-        for is_confirmed in (True, False):
-            if group := [name for name in names if (name in confirmed) == is_confirmed]:
-                method = _describe_method(subject, is_confirmed)
-                extent = Extent(Method.SYMBOLIC, is_confirmed=is_confirmed, details=(method,), limits=horizon)
-                builders |= dict.fromkeys(group, replace(self._builder, extent=extent))
-                self._notes.append(DetailNote(f"{', '.join(group)}: {method}"))
-        if check.stopped is not None:
-            # The time may end before the obligations are built.
-            total = plural(check.count, "obligation") if check.count else "the obligations"
-            self._notes.append(f"Z3 has confirmed {check.proved} of {total}: {check.stopped}")
-
+        confirmed = [name for name in names if _is_confirmed(self._properties[name], script, check)]
+        unconfirmed = [name for name in names if name not in confirmed]
+        self._notes += _confirmation_notes(subject, check, confirmed, unconfirmed)
         if self._certificate is not None and script is not None:
             self._save_certificate(self._certificate, script, names[0])
+        return [self._holds(proved, name, vacuities[name], is_confirmed=name in confirmed) for name in names]
 
-        return [self._holds(builders[name], name, vacuities[name]) for name in names]
+    def _confirm(self, proved: Proved, limits: Limits) -> tuple[ConfirmationScript | None, Confirmation]:
+        """Have Z3 check a proof. There is no script if the time ends while it is built."""
+        # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.
+        script = None if self._certificate is None else ConfirmationScript(proved.subject, proved.proof)
+        try:
+            with deadline_scope(limits):
+                script = script or ConfirmationScript(proved.subject, proved.proof)
+                check = script.confirm(limits, self._request.threads)
+        except GaveUp as problem:
+            check = Confirmation(0, 0, stopped=problem)
+        self._confirmation_seconds += limits.elapsed
+        return script, check
 
-    def _holds(self, builder: VerdictBuilder, name: str, vacuity: Vacuity) -> Verdict:
+    def _holds(self, proved: Proved, name: str, vacuity: Vacuity, is_confirmed: bool) -> Verdict:
+        horizon = proved.subject.system.horizon if proved.meets_horizon else ()
+        method = _describe_method(proved.subject, is_confirmed)
+        extent = Extent(Method.SYMBOLIC, is_confirmed=is_confirmed, details=(method,), limits=horizon)
+        builder = replace(self._builder, extent=extent)
+
         prop = self._properties[name]
         verdict = builder.build(prop, Outcome.HOLDS, certificate=self._certificate, vacuous=vacuity.reason)
         return verdict if vacuity.met_goal is None else met_initially(verdict, vacuity.met_goal)
@@ -282,34 +275,42 @@ class BddCheck:
             is_last = set(prover.open) <= {*names, *prover.given_up()}
             seconds = remaining / 2
             if is_last:
-                seconds = max(seconds, min(0.9 * remaining, remaining - _WRAP_UP_SECONDS))
+                wrap_up = max(_WRAP_UP_SECONDS, _WRAP_UP_SHARE * remaining)
+                seconds = max(seconds, remaining - wrap_up)
         if self._request.is_beside_explorer:
             seconds = min(seconds, max(0.0, BESIDE_EXPLORER_SECONDS - self._confirmation_seconds))
 
-        # A worker process is killed when it exceeds its memory, which would lose the proof.
-        megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20
+        free_bytes = self._request.memory - prover.nodes * BYTES_PER_NODE
+        megabytes = int(_CONFIRM_MEMORY_SHARE * free_bytes) >> 20
         return Limits(seconds, memory=max(1, megabytes))
 
     def _vacuities(self, proved: Proved, prover: BddProver, names: list[str]) -> dict[str, Vacuity]:
-        vacuities = {name: Vacuity(self._vacuity_reason(proved, name)) for name in names}
+        vacuities = {name: Vacuity(state_vacuity(proved, self._properties[name])) for name in names}
         check = VacuityCheck(self._model, proved.subject, prover.attempt_of(proved))
         for prop, formula in self._request.selection.temporal:
             if prop.name in names:
                 vacuities[prop.name] = check.vacuity(prop, formula)
         return vacuities
 
-    def _vacuity_reason(self, proved: Proved, name: str) -> str | None:
-        prop = self._properties[name]
-        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
-            return None
-        if name in proved.vacuous and prop.scope is not Scope.ALWAYS:
-            kind = "quiescent" if prop.scope is Scope.QUIESCENT else "terminal"
-            return f"no {kind} state is reachable"
 
-        is_trivial = next(p for p in proved.subject.system.predicates if p.name == name).is_always_true
-        if is_trivial and prop.lacking is not None:
-            return prop.lacking.missing
-        return None
+def _is_confirmed(prop: Property | TemporalProperty, script: ConfirmationScript | None, check: Confirmation) -> bool:
+    """The obligations of the invariant come first. They suffice for a state property, even if Z3 stops afterwards."""
+    if check.stopped is None:
+        return True
+    return isinstance(prop, Property) and script is not None and check.proved >= len(script.of_states)
+
+
+def _confirmation_notes(
+    subject: ProofSubject, check: Confirmation, confirmed: list[str], unconfirmed: list[str]
+) -> Iterator[str]:
+    if confirmed:
+        yield DetailNote(f"{', '.join(confirmed)}: {_describe_method(subject, is_confirmed=True)}")
+    if unconfirmed:
+        yield DetailNote(f"{', '.join(unconfirmed)}: {_describe_method(subject, is_confirmed=False)}")
+    if check.stopped is not None:
+        # The time may end before the obligations are built.
+        total = plural(check.count, "obligation") if check.count else "the obligations"
+        yield f"Z3 has confirmed {check.proved} of {total}: {check.stopped}"
 
 
 def _describe_method(subject: ProofSubject, is_confirmed: bool) -> str:
@@ -318,7 +319,7 @@ def _describe_method(subject: ProofSubject, is_confirmed: bool) -> str:
     return f"by decision diagrams{sets}, {status} by Z3"
 
 
-def _subject(
+def compile_subject(
     model: Model, chosen: PropertySelection, has_sets: bool, counter_limit: int | None, lifts_link_bounds: bool = False
 ) -> ProofSubject:
     formulas: dict[str, Formula] = {}
@@ -326,32 +327,3 @@ def _subject(
         with formula_errors(prop):
             formulas[prop.name] = resolve_atoms(model, formula)
     return proof_subject(model, chosen.states, formulas, has_sets, counter_limit, lifts_link_bounds)
-
-
-def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
-    """Check that a certificate of the BDD engine proves its property of ``model``."""
-    try:
-        proof, capacity, sizes, lifts_link_bounds = read_proof(text)
-        model = resized(model, sizes) if sizes else model
-        chosen = select_properties(model, [origin.property])
-        as_in_file = ((replace(p, name=p.name.removesuffix(SUPERSEDED)), formula) for p, formula in chosen.temporal)
-        chosen = replace(chosen, temporal=tuple(as_in_file))
-        if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
-            return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
-
-        try:
-            subject = _subject(model, chosen, bool(proof.alphabets), capacity, lifts_link_bounds)
-        except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
-            _subject(model, chosen, has_sets=False, counter_limit=capacity)
-            raise Unsupported(COUNTING_UNSUPPORTED) from None
-    except (NotSmtLib, Unsupported) as problem:
-        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
-
-    if subject.refused or (chosen.errors and subject.may_overflow):
-        return CertificateCheck(False, f"such a proof does not show {origin.property}")
-    with interruptible(limits):
-        check = verify(text, subject, proof, limits)
-
-    # For absolute counters and for temporal properties, the obligations exclude the horizon.
-    may_meet_horizon = subject.counter_limit is None and not any(prop.runs for prop in subject.properties.values())
-    return replace(check, limits=subject.system.horizon if may_meet_horizon else ())

@@ -1,6 +1,6 @@
 """The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute.
 
-``verdicts.py`` proves the reduction and searches with it. This module adds two fallbacks to the plain explorer. If
+``verdicts.py`` runs the search with the reduction. This module adds two fallbacks to the plain explorer. If
 the proof turns out to be costly, the explorer is tried first, for as long as the states seem few. And after the
 reduced search, the explorer gets the properties that are left open. ``--reduced-only`` turns both off.
 """
@@ -24,7 +24,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
     from conclave.semantics.transitions.system import TransitionSystem
@@ -32,16 +32,22 @@ if TYPE_CHECKING:
 REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced search cannot decide")
 
 _CAPACITY_STATES = 1_000_000
-"""So many states are searched just to check the capacities of links, unless ``no model error`` is named."""
+"""So many states are searched just to check the capacities of links, unless ``no model error`` is named.
+
+With more, that side question takes longer than the reduced search; with less, it is unknown more often.
+"""
 
 _FEW_STATES = 1_500_000
-"""The explorer finds this many states in about the time that the rest of a costly proof takes."""
+"""The explorer finds this many states in about the time that the rest of a costly proof takes.
+
+With less, small models wait for the proof; with more, large ones search in vain first. No test pins either number.
+"""
 
 _ROLE = PortfolioRole(time_share=8, memory_share=0.25, options={REDUCED_ONLY.name: True}, long_share=6)
 
 
 class _Answered(BaseException):
-    """Ends the proof: the explorer has answered without it."""
+    """Ends the proof: the explorer has answered without it. No ``except Exception`` on the way may catch this."""
 
     def __init__(self, result: Run) -> None:
         self.result = result
@@ -84,40 +90,46 @@ class PartialOrderEngine(Engine):
         except _Answered as answered:
             return _with_note(answered.result, "the proof of a reduction would take longer")
 
-        left = [verdict for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
+        left = [verdict.property for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
         has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in reduced.verdicts)
         if not left or has_error or reduced.interrupted or is_alone:
             return reduced
 
-        explorer = ExplorerEngine()
-        if reduced.figures is None:
-            return _with_note(explorer.check_compiled(plain, reduced_check.plain_system), reduced_check.obstacle)
+        if reduced.figures is None:  # there was no reduced search
+            full = ExplorerEngine().check_compiled(plain, reduced_check.plain_system)
+            return _with_note(full, reduced_check.obstacle)
+        return _completed_by_explorer(plain, reduced, left)
 
-        names = [verdict.property for verdict in left]
-        is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
-        limit = _CAPACITY_STATES if is_optional else None
-        full = explorer.check(replace(plain, properties=names, max_states=limit))
 
-        errors = {v.property: v for v in full.verdicts if v.outcome is Outcome.MODEL_ERROR}
-        decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
-        verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors
-        note = []
-        if decided:
-            note.append(DetailNote(f"{', '.join(decided)}: by a search without the reduction"))
+def _completed_by_explorer(request: Request, reduced: Run, names: list[str]) -> Run:
+    """Search without the reduction for the properties that it has left open."""
+    is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
+    limit = _CAPACITY_STATES if is_optional else None
+    full = ExplorerEngine().check(replace(request, properties=names, max_states=limit))
 
-        # The figures and notes describe a search from which some verdict comes.
-        if any(verdict.engine == POR for verdict in verdicts.values()):
-            source = reduced
-        else:
-            source = full
-        return replace(
-            source,
-            verdicts=tuple(verdicts.values()),
-            figures=source.figures and replace(source.figures, total=request.deadline.elapsed),
-            notes=(*source.notes, *note),
-            interrupted=full.interrupted,
-            left_out=reduced.left_out,
-        )
+    def is_adopted(verdict: Verdict) -> bool:
+        if verdict.property not in names:
+            return verdict.outcome is Outcome.MODEL_ERROR
+        # If the optional search is cut off, the reduced search has the better advice: to leave capacity= out.
+        return verdict.is_final or not is_optional
+
+    adopted = {verdict.property: verdict for verdict in full.verdicts if is_adopted(verdict)}
+    verdicts = {verdict.property: verdict for verdict in reduced.verdicts}
+    verdicts.update(adopted)
+
+    # The figures and notes describe a search from which some verdict comes.
+    source = reduced if any(verdict.engine == POR for verdict in verdicts.values()) else full
+    notes = list(source.notes)
+    if answered := [name for name in adopted if name in names]:
+        notes.append(DetailNote(f"{', '.join(answered)}: by a search without the reduction"))
+    return replace(
+        source,
+        verdicts=tuple(verdicts.values()),
+        figures=source.figures and replace(source.figures, total=request.deadline.elapsed),
+        notes=tuple(notes),
+        interrupted=full.interrupted,
+        left_out=reduced.left_out,
+    )
 
 
 def _with_note(result: Run, reason: str | None) -> Run:

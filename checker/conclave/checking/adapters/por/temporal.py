@@ -47,7 +47,10 @@ from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.starved_timeouts import none_starves
 
 _MAX_SUSPECTS = 20
-"""The runs to so many final states are tried as counterexamples."""
+"""The runs to this many final states are replayed as counterexamples. If none is one, the explorer is asked.
+
+So the value affects only speed, and no benchmark depends on it.
+"""
 
 
 class TemporalAnalysis:
@@ -116,17 +119,15 @@ class TemporalAnalysis:
         elif not decide(runs, formula).holds:
             raise NeedsFullGraph
 
-        if is_timed(model) and self._lasting_transitions(none_starves(model)) is not None:
+        if self._may_starve_timeouts() or _may_be_vacuous(runs, prop, formula, ends, steady):
             raise NeedsFullGraph
-        if _may_be_vacuous(runs, prop, formula, ends, steady):
-            raise NeedsFullGraph
-        if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
-            raise NeedsFullGraph
-        witness = witness_of(runs, prop)
-        valuation = valuation_with_witness(runs, formula, witness)
-        if downgrade_if_doomed(runs, formula, witness, valuation, holds) is not holds:
+        if _is_doubtful_at_horizon(runs, prop, formula, valuation, holds):
             raise NeedsFullGraph
         return holds
+
+    def _may_starve_timeouts(self) -> bool:
+        model = self._exploration.model
+        return is_timed(model) and self._lasting_transitions(none_starves(model)) is not None
 
     def _prove_of_all_runs(self, formula: Formula, is_almost_sure: bool, ends: Int64Array) -> RunGraph | None:
         """Prove an LTL formula that holds on the runs that end. Return the graph in which the others stay, if any."""
@@ -215,6 +216,17 @@ def _is_symmetric(runs: RunGraph, formula: Formula) -> bool:
         runs.formulas.register(formula)
         return runs.formulas.is_invariant(formula)
     return True
+
+
+def _is_doubtful_at_horizon(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, valuation: Valuation, holds: Verdict
+) -> bool:
+    """Return whether the explorer would withhold the verdict on this graph. It then decides on the full one."""
+    if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
+        return True
+    witness = witness_of(runs, prop)
+    with_witness = valuation_with_witness(runs, formula, witness)
+    return downgrade_if_doomed(runs, formula, witness, with_witness, holds) is not holds
 
 
 def _may_be_vacuous(

@@ -1,9 +1,8 @@
 """Verdicts of a search with partial-order reduction.
 
-``ReducedCheck`` collects the conditions that the requested properties observe, has a reduction proved that preserves
-them (``engines/confluence/conditions.py`` has the argument), and explores the reduced system. If stubborn sets could
-put a step off forever, along a cycle, it searches again without them. A stored path lacks the eager steps, so they
-are put back before a counterexample is shrunk and replayed.
+``ReducedCheck`` has a reduction proved (``proof.py``), and explores the reduced system. If stubborn sets could put a
+step off forever, along a cycle, it searches again without them. The classic cycle proviso needs a depth-first
+search. A stored path lacks the eager steps, so they are put back before a counterexample is shrunk and replayed.
 
 What the reduced graph cannot decide, such as whether a link of a given capacity fills up, is *unknown* with the cause
 ``UNSUPPORTED``, and is left to the explorer.
@@ -11,30 +10,19 @@ What the reduced graph cannot decide, such as whether a link of a given capacity
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
-from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
+from conclave.checking.adapters.por.proof import ReductionProof
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
-from conclave.engines.bdd.encoding import links_of
-from conclave.engines.bdd.forking import iterate_apart
-from conclave.engines.bdd.queues import INDEXING_UNSUPPORTED
-from conclave.engines.bdd.subject import OpenLinkTerms, proof_subject
 from conclave.engines.bdd.variables import Unsupported
-from conclave.engines.confluence.abstract_steps import LENGTH_UNSUPPORTED
-from conclave.engines.confluence.reduction import find_reduction
-from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
 from conclave.engines.search.search import NoConcreteRun, SearchStatus
-from conclave.language.data.sizes import open_sizes
-from conclave.language.formulas.formula import atoms_of
-from conclave.language.formulas.negation_normal_form import to_nnf
-from conclave.language.network import fifo_networks
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -44,10 +32,7 @@ from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
-from conclave.semantics.traces.random_loops import chooses_at_random
-from conclave.semantics.transitions.expr import Expr
-from conclave.semantics.transitions.state_formulas import StateFormulas
-from conclave.semantics.transitions.system import Condition, Reduction, TransitionSystem
+from conclave.semantics.transitions.system import Reduction, TransitionSystem
 
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
@@ -60,6 +45,9 @@ _GRAPH_BYTES = 16
 
 def left_to_explorer(reason: str) -> Stop:
     return Stop(Cause.UNSUPPORTED, f"{reason}; use --engine {EXPLORER}")
+
+
+_NOT_PRESERVED = left_to_explorer("the reduction does not decide this property")
 
 
 class ReducedCheck:
@@ -77,16 +65,13 @@ class ReducedCheck:
         self._may_use_symmetry = may_use_symmetry
         self._is_alone = is_alone
 
-        model = request.model
-        self._is_compiled = Traits.of(model).has_compiled_steps
-        self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
-        self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
+        self._is_compiled = Traits.of(request.model).has_compiled_steps
+        self._proof = ReductionProof(request)
+        self._states = self._proof.states
 
-        self._hides_full_link = False
         self._has_partial_states = False
         self._system: TransitionSystem | None = None
         self._reduction: Reduction | None = None
-        self._guarded = frozenset[str]()
         self._reported: set[str] = set()
         self.obstacle: str | None = None
         """Why there is no reduction, if ``check`` has found none."""
@@ -100,8 +85,7 @@ class ReducedCheck:
         with suppress(NoConcreteRun):
             return self._check()
 
-        # A run through representatives has no counterpart in the model, so the search is repeated without
-        # symmetry.
+        # A run through representatives has no counterpart in the model, so the search is repeated without symmetry.
         self._may_use_symmetry = False
         return self._check()
 
@@ -202,11 +186,9 @@ class ReducedCheck:
             self._request.on_verdict(verdict)
         return verdict
 
-    # The transformation
-
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
         """Raise ``Unsupported`` if nothing can be reduced."""
-        with closing(self._prove(system)) as proof:
+        with closing(self._proof.prove(system)) as proof:
             while self._reduction is None:
                 with interruptible(self._request.deadline):
                     self._reduction = next(proof)
@@ -216,68 +198,6 @@ class ReducedCheck:
         if not any(self._reduction):
             raise Unsupported("its proof finds no step that the search may take at once or put off")
         return replace(system, reduction=self._reduction)
-
-    def _prove(self, system: TransitionSystem) -> Generator[Reduction | None, None, None]:
-        """Yield like ``find_reduction``."""
-        proved = system
-        open_links = frozenset[int]()
-        if self._has_open_links:
-            try:
-                subject = proof_subject(
-                    self._request.model, states=self._states, runs={}, has_sets=True, counter_limit=None
-                )
-            except ModelMistake:  # an unbounded length does not fit into a type
-                raise Unsupported(LENGTH_UNSUPPORTED) from None
-            proved = subject.system
-            open_links = subject.open_links
-            if len(proved.cells) != len(system.cells):  # it has resized those links, too
-                raise Unsupported("some links without a capacity keep their order, and others do not")
-            if _forgotten_counters(proved) != _forgotten_counters(system):  # they would be normalized differently
-                raise Unsupported("the model may read a counter of a crashed node if a link grows longer")
-
-        visible, observed = self._questions(proved)
-        never_eager = frozenset[str]()
-        if self._request.selection.temporal:
-            from conclave.checking.adapters.por.endless_runs import rules_to_guard
-
-            self._guarded = rules_to_guard(proved)
-            never_eager = self._guarded | {rule.name for rule in proved.rules if chooses_at_random(rule)}
-            guards = (step.guard for step in proved.instances if proved.rules[step.rule].name in self._guarded)
-            visible += map(proved.terms.not_, guards)
-        if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
-            raise Unsupported(INDEXING_UNSUPPORTED)
-
-        self._hides_full_link = not open_links.issuperset(links_of(proved))
-        proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_eager)
-        if self._is_compiled:  # the handlers of actors must run in this thread
-            proof = iterate_apart("the proof of the reduction", proof, Unsupported, MemoryError)
-        for reduction in proof:
-            yield None if reduction is None else _transfer(reduction, proved, system)
-
-    def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
-        """Return the conditions that an eager step must not make false, and all that is asked of a state."""
-        formulas = StateFormulas(system)
-        visible = list[Expr]()
-        for prop, predicate in zip(self._states, system.predicates, strict=True):
-            if prop.scope is Scope.ALWAYS:
-                visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
-
-        for temporal, formula in self._request.selection.temporal:
-            from conclave.checking.verdicts.temporal import formula_errors
-            from conclave.engines.counterexamples.confirm import premise_of
-
-            with formula_errors(temporal):
-                parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]
-                parts = [resolve_atoms(system.model, part) for part in parts]
-            for atom in (atom for part in parts for atom in atoms_of(part).values()):
-                formulas.value(to_nnf(atom))
-            premise = premise_of(parts[0])
-            if premise is not None:
-                visible.append(formulas.value(to_nnf(premise)))
-
-        predicates = [*system.predicates, *formulas.predicates.values()]
-        errors = [predicate.error for predicate in predicates]
-        return [*visible, *errors], [*errors, *(predicate.value for predicate in predicates)]
 
     # Verdicts
 
@@ -291,7 +211,7 @@ class ReducedCheck:
             method += " and symmetry"
         details = [method, "counting stored states"]
         limits = system.horizon
-        if self._hides_full_link:
+        if self._proof.hides_full_link:
             limits += (Limit(LimitKind.CAPACITY, "runs without a full link"),)
 
         coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
@@ -323,13 +243,25 @@ class ReducedCheck:
             return builder.model_error(prop, trace.fault, trace)
         return confirm_violation(builder, prop, trace)
 
+    def _state_verdict(
+        self, exploration: Exploration, builder: VerdictBuilder, prop: Property, stopped: Stop | None
+    ) -> Verdict:
+        from conclave.checking.verdicts.states import vacuity_reason
+
+        if prop not in self._states:
+            return builder.unknown(prop, stopped or _NOT_PRESERVED)
+
+        index = self._states.index(prop)
+        if exploration.search.first_violation[index] >= 0:
+            return self._violation(exploration, index)
+        if stopped:
+            return builder.unknown(prop, stopped)
+        if prop.is_witness and builder.extent.horizon:
+            return builder.unknown(prop, _NOT_PRESERVED)
+        return builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, index, prop))
+
     def _state_results(self, exploration: Exploration) -> Run:
-        from conclave.checking.verdicts.states import (
-            inapplicable_properties,
-            search_statistics,
-            stop_reason,
-            vacuity_reason,
-        )
+        from conclave.checking.verdicts.states import inapplicable_properties, search_statistics, stop_reason
         from conclave.engines.audit.by_coverage import audit_search
         from conclave.engines.audit.random_runs import RandomRunAudit
 
@@ -346,23 +278,13 @@ class ReducedCheck:
         verdicts = []
         if search.status is SearchStatus.MODEL_ERROR:
             verdicts.append(self._violation(exploration, None))
-        elif stopped or (self._hides_full_link and request.selection.errors):
+        elif stopped or (self._proof.hides_full_link and request.selection.errors):
             verdicts.append(builder.unknown(NO_MODEL_ERROR, stopped or _FULL_LINK))
-        elif not self._hides_full_link:
+        elif not self._proof.hides_full_link:
             verdicts.append(builder.build(NO_MODEL_ERROR, Outcome.HOLDS))
 
-        for prop in request.selection.states:
-            if prop.name in left_out:
-                continue
-            k = self._states.index(prop) if prop in self._states else None
-            if k is not None and search.first_violation[k] >= 0:
-                verdicts.append(self._violation(exploration, k))
-            elif stopped:
-                verdicts.append(builder.unknown(prop, stopped))
-            elif k is None or (prop.is_witness and builder.extent.horizon):
-                verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
-            else:
-                verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
+        applicable = (prop for prop in request.selection.states if prop.name not in left_out)
+        verdicts += [self._state_verdict(exploration, builder, prop, stopped) for prop in applicable]
 
         if is_audited:  # the proof also rests on compiled steps in states that the search skips
             proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
@@ -391,7 +313,8 @@ class ReducedCheck:
 
         if temporal and stopped is None:
             try:
-                if self._decide_temporal(exploration, verdicts):
+                needs_all_steps = self._decide_temporal(exploration, verdicts)
+                if needs_all_steps:
                     with suppress(Unsupported, MemoryError):
                         exploration = self._explore_all_steps()
                         stopped = stop_reason(exploration)
@@ -416,39 +339,10 @@ class ReducedCheck:
         from conclave.checking.adapters.por.temporal import TemporalAnalysis
 
         with interruptible(self._request.deadline):
-            analysis = TemporalAnalysis(exploration, self._guarded, self._has_partial_states)
+            analysis = TemporalAnalysis(exploration, self._proof.guarded, self._has_partial_states)
             for verdict in analysis.verdicts(self._builder(exploration)):
                 verdicts.setdefault(verdict.property, self._report(verdict))
         return analysis.needs_all_steps
-
-
-def _transfer(reduction: Reduction, proved: TransitionSystem, system: TransitionSystem) -> Reduction:
-    """Adapt a reduction of ``proved`` to ``system``, which may have fewer steps and more constants."""
-    indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
-
-    def is_stored(condition: Condition) -> bool:
-        return all(decision.cell not in system.constants for decision in condition)
-
-    kept = {}
-    for k, condition in reduction.eager.items():
-        key = (proved.instances[k].rule, proved.instances[k].arguments)
-        if key in indices and is_stored(condition):
-            kept[k] = indices[key]
-
-    eager = {index: reduction.eager[k] for k, index in kept.items()}
-    initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
-    resets = [
-        (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
-        for condition, values in reduction.resets
-        if is_stored(condition)
-    ]
-    stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
-    return Reduction(eager, resets, initially_eager, stubborn)
-
-
-def _forgotten_counters(system: TransitionSystem) -> set[str]:
-    """Return the variables whose counters do not hold back normalization once their node is permanently down."""
-    return {variable.name for variable in system.model.counting if variable.ignores_dead}
 
 
 def _reset_notes(system: TransitionSystem) -> Iterator[str]:
