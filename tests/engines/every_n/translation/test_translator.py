@@ -49,7 +49,7 @@ def test_the_properties_are_false(of: type[late_claims.Claim]) -> None:
     [
         ("while self.x < 3: self.x += 1", "while self.x < 3:, a while loop,"),
         ("self.x = sorted(self.s)[1]", "sorted(self.s)[1]"),
-        ("self.x = len({j: 1 for j in self.s})", "which makes a dict"),
+        ("self.x = len({j // 2: 1 for j in self.s}.values())", "computed twice"),
         ("self.x = [1, 2, 3][1:][0]", "a slice"),
         ("self.x = sum(k for k, j in enumerate(self.Node))", "enumerate(self.Node)"),
         ("self.x = min(self.s, key=lambda j: j % 2)", "may depend on the order"),

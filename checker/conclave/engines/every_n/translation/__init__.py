@@ -7,8 +7,8 @@ is a *havoc* value, which is arbitrary, and code that they cannot express is ref
 * Types and variables: ``signature.py`` defines a *kind*, which is a type with n symbolic, and a *leaf*, which is the
   function symbol of a variable. ``kinds.py`` and ``declarations.py`` make them, and ``vocabulary.py`` holds them.
 * The state of an execution: ``evaluator.py``, ``symbolic_state.py``, ``frames.py``, ``writes.py`` and ``variables.py``.
-* Values: ``symbolic_values.py`` and ``operators.py``, with a file for each family, such as ``records.py``, ``sets.py``
-  and ``rings.py``.
+* Values: ``symbolic_values.py`` and ``operators.py``, with a file for each family, such as ``records.py``, ``sets.py``,
+  ``dicts.py`` and ``rings.py``.
 * Constructs: ``statements.py``, ``loops.py``, ``expressions.py``, ``calls.py``, ``reductions.py`` and ``least.py``.
 * Counting, which first-order logic lacks: ``cardinality.py``, ``majorities.py`` and ``quorums.py``.
 * Ghost variables for lemmas: ``history.py`` and ``tallies.py``. ``detailed.py`` is a second translation that has them.

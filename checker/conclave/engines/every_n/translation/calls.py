@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections import namedtuple
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from types import FunctionType
 from typing import Any
 
@@ -22,6 +21,7 @@ import z3
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, symbolic_values, variables
+from conclave.engines.every_n.translation.dicts import DICT_METHODS
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import TermWitness
 from conclave.engines.every_n.translation.formulas import HAVOC_PREFIX
@@ -36,7 +36,7 @@ from conclave.engines.every_n.translation.operators import (
     select,
     term,
 )
-from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
+from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of
 from conclave.engines.every_n.translation.reductions import length
 from conclave.engines.every_n.translation.sets import as_collection
 from conclave.engines.every_n.translation.signature import (
@@ -131,7 +131,8 @@ def apply_callee(ctx: Evaluator, callee: Any, arguments: Sequence[Any], named: M
     if isinstance(callee, Method) and callee.place is not None:
         return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method) and callee.function is None:
-        return _call_checked(_copies_of, ctx, callee.receiver, *arguments, **named)
+        method = _copies_of if callee.name == "count" else DICT_METHODS[callee.name]
+        return _call_checked(method, ctx, callee.receiver, *arguments, **named)
     if isinstance(callee, Method):
         return apply_callee(ctx, callee.function, [callee.receiver, *arguments], named)
 
@@ -263,25 +264,14 @@ def _call_variable_method(
         methods = _QUEUE_METHODS
         remedy = "use append, indices and del"
     else:
-        methods = _MAP_METHODS
+        methods = DICT_METHODS
         remedy = f"use an index: self.{place.leaf.variable}[j] for j in self.Node"
 
     if name not in methods:
         raise Untranslatable(remedy=remedy)
-    is_query = name in ("copy", "values", "items")
+    is_query = name in ("copy", *DICT_METHODS)
     receiver = place if is_query else variables.writable(place)
     return _call_checked(methods[name], ctx, receiver, *arguments, **named)
-
-
-def _entries(ctx: Evaluator, place: Place, /, *, with_keys: bool) -> symbolic_values.Image:
-    """Translate ``values()`` or ``items()`` of a map."""
-    kind = place.leaf.keys[len(place.keys)]
-    key = ctx.fresh("key", kind)
-    value = variables.load(ctx, variables.subscript(ctx, place, key))
-    entry = (key, value) if with_keys else value
-    return symbolic_values.Image(
-        [(symbolic_values.all_of(kind), lambda element: substitute(entry, (key, element)))], is_set=False
-    )
 
 
 def _link(network: Place, source: Any, target: Any) -> Place:
@@ -325,10 +315,6 @@ _SET_METHODS: dict[str, Callable[..., Any]] = {
     "remove": _remove,
     "clear": lambda ctx, place, /: variables.clear(ctx, place),
     "copy": lambda ctx, place, /: variables.load(ctx, place),
-}
-_MAP_METHODS: dict[str, Callable[..., Any]] = {
-    "values": partial(_entries, with_keys=False),
-    "items": partial(_entries, with_keys=True),
 }
 _QUEUE_METHODS: dict[str, Callable[..., Any]] = {"append": variables.append_to_queue}
 
@@ -433,7 +419,7 @@ def _len(ctx: Evaluator, collection: core.Expression) -> Any:
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return variables.queue_length(ctx, items)
 
-    items = as_tuple(ctx.load(items))
+    items = as_collection(ctx, as_tuple(ctx.load(items)))
     if isinstance(items, symbolic_values.Image) and not items.is_set:
         ((items, _),) = items.pieces
     if isinstance(items, symbolic_values.Repeated):
@@ -443,7 +429,6 @@ def _len(ctx: Evaluator, collection: core.Expression) -> Any:
         return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(is_duplicate, 0, 1) for is_duplicate in duplicates)))
     if is_sequence(items):
         return len(items)
-    items = as_collection(ctx, items)
     if not isinstance(items, SymbolicCollection):
         raise Untranslatable
     if isinstance(items.contains, CountedBy):

@@ -25,6 +25,7 @@ from conclave.engines.every_n.translation.sets import as_collection
 from conclave.engines.every_n.translation.signature import KindMismatch, Term, as_bool
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
 from conclave.engines.every_n.translation.symbolic_values import (
+    DictValue,
     ForEach,
     Image,
     ListValue,
@@ -112,7 +113,7 @@ class Evaluator(TranslatorState, ABC):
                 after[name] = SymbolicCollection(nodes, lambda _: self.havoc(z3.BoolSort()), is_set=True)
             elif isinstance(value, SymbolicCollection):
                 after[name] = SymbolicCollection(value.kind, lambda _: self.havoc(z3.BoolSort()), value.is_set)
-            elif isinstance(value, tuple | Image | ForEach):
+            elif isinstance(value, tuple | Image | ForEach | DictValue):
                 after[name] = mistake
 
         return after | dict.fromkeys(core.assigned(skipped), mistake)

@@ -20,6 +20,7 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, operators, symbolic_values, variables
+from conclave.engines.every_n.translation.dicts import DICT_METHODS, listed_dict
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.formulas import subterms
 from conclave.engines.every_n.translation.frames import merge_names
@@ -29,10 +30,8 @@ from conclave.engines.every_n.translation.objects import from_python
 from conclave.engines.every_n.translation.operators import (
     choose,
     is_boolean,
-    is_concrete,
     is_sequence,
     number,
-    term,
     truth,
 )
 from conclave.engines.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
@@ -42,6 +41,7 @@ from conclave.engines.every_n.translation.signature import Term, as_bool, is_ter
 from conclave.engines.every_n.translation.symbolic_values import (
     SELF,
     Closure,
+    DictValue,
     Image,
     Method,
     Place,
@@ -119,7 +119,9 @@ def _value_attribute(ctx: Evaluator, base: Any, name: str) -> Any:
         return from_python(getattr(base, name))
     if name == "count" and isinstance(getattr(base, "contains", None), symbolic_values.OnLink):
         return Method(name=name, receiver=base)
-    if isinstance(base, tuple | symbolic_values.SymbolicCollection | Image):
+    if isinstance(base, DictValue) and name in DICT_METHODS:
+        return Method(name=name, receiver=base)
+    if isinstance(base, tuple | symbolic_values.SymbolicCollection | Image | DictValue):
         raise Untranslatable(remedy="build the collection with a comprehension, and combine sets with |, & and -")
     raise Untranslatable
 
@@ -191,15 +193,16 @@ def index(ctx: Evaluator, node: core.Index) -> Any:
         return base.field("first")
     if isinstance(base, symbolic_values.SymbolicCollection | Image):
         return element_at(ctx, base, key)
-    if type(base) is dict and base and all(map(is_concrete, base)):
-        entries = [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()]
-        return operators.select(ctx, entries)
+    if type(base) is dict:
+        base = listed_dict(ctx, [(listed, from_python(item)) for listed, item in base.items()])
+    if isinstance(base, DictValue):
+        return base.lookup(key)
     raise Untranslatable
 
 
 def display(ctx: Evaluator, node: core.CollectionLiteral) -> Any:
     if node.kind == "dict":
-        raise Untranslatable("a dict", "use a Map variable, or a dict that is a constant of the module")
+        return listed_dict(ctx, ctx.operands(node.items))
     if node.kind != "set" and any(isinstance(item, core.Spread) for item in node.items):
         return _with_spreads(ctx, node)
     return {"tuple": tuple, "list": symbolic_values.ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))

@@ -22,6 +22,9 @@ from conclave.engines.every_n.translation.symbolic_values import Image, Symbolic
 from conclave.engines.every_n.translation.writes import LoopVariable
 from conclave.semantics.frontend import core
 
+KEEPS_ORDER = ("next", "list", "tuple", "dict")
+"""The reductions whose result depends on the order of the values even without a key."""
+
 
 @dataclass(frozen=True, eq=False)
 class Source:
@@ -112,13 +115,13 @@ def bind_target(ctx: Evaluator, clause: core.Clause, value: Any, source: Source 
 
 
 def elements_of(
-    ctx: Evaluator, clause: core.Clause, items: Any, consumer: str
+    ctx: Evaluator, clause: core.Clause, items: Any, consumer: core.Reduce
 ) -> list[tuple[Any, Source | None, Term]]:
     """Return the values of a clause's target, each with its source and the condition that it is present.
 
-    ``consumer``: the kind of reduction that gets the values.
+    ``consumer``: the reduction that gets the values.
     """
-    may_repeat = consumer in ("any", "all", "set", "frozenset")
+    may_repeat = consumer.kind in ("any", "all", "set", "frozenset", "min", "max") and consumer.key is None
     if isinstance(items, SetLiteral):  # equal elements count once
         repeats = (z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items))
         return [(item, None, z3.simplify(z3.Not(repeat))) for item, repeat in zip(items, repeats, strict=True)]
@@ -154,7 +157,7 @@ def cases_of_reduction(
 
         cases = []
         items = ctx.collection(clauses[0].over)
-        for value, source, is_present in elements_of(ctx, clauses[0], items, node.kind):
+        for value, source, is_present in elements_of(ctx, clauses[0], items, node):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
                 if any(as_bool(guard) is False for guard in guards):
@@ -181,7 +184,7 @@ def cases_of_reduction(
 
 def _may_show_order(ctx: Evaluator, node: core.Reduce, cases: Sequence[Case]) -> bool:
     """Return whether a reduction keeps the order of its cases, and two of them may yield different values."""
-    if node.kind not in ("next", "list", "tuple") or (node.kind != "next" and node in ctx.order_free):
+    if node.kind not in KEEPS_ORDER or (node.kind in ("list", "tuple") and node in ctx.order_free):
         return False
     return not all(
         ctx.is_valid(z3.Implies(z3.And(a.guard, b.guard), term(equal(ctx, a.value, b.value))))

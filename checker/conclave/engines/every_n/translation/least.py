@@ -28,6 +28,7 @@ from conclave.engines.every_n.translation.symbolic_values import (
     Sorting,
     SymbolicCollection,
     Untranslatable,
+    all_of,
 )
 from conclave.engines.every_n.translation.writes import LoopVariable
 from conclave.semantics.frontend import core
@@ -39,6 +40,7 @@ Tie = Literal["first", "last"] | None
 """Which of several elements with the best key is taken. None if it makes no difference."""
 
 _UNORDERED = "whose result may depend on the order of a set or a link"
+_UNKNOWN_ORDER = "of a collection whose order a proof does not know"
 _NOT_ONE_COLLECTION = "which does not go through one collection, such as self.Node"
 _USE_EXTREME = "use min(...) or max(...), or count with sum"
 
@@ -48,7 +50,21 @@ def extreme(ctx: Evaluator, node: core.Reduce) -> Any:
     tie: Tie = None
     if node.key is not None and _may_tie(cases):
         tie = "first"
+    if node.key is None:
+        cases = [_projected(ctx, case) for case in cases]
     return _best(ctx, node, cases, "<" if node.kind == "min" else ">", tie)
+
+
+def _projected(ctx: Evaluator, case: Case) -> Case:
+    """If a case yields one of its several variables, such as a field of a record, go through that variable alone."""
+    value, _ = case.value
+    others = [variable for variable in case.variables if not (is_term(value) and variable.eq(value))]
+    if len(others) in (0, len(case.variables)):
+        return case
+    values = all_of(ctx.vocabulary.kinds[str(value)])
+    return Case(
+        (Source(values, value, (value,), values.contains(value)),), (z3.Exists(others, case.guard),), case.value
+    )
 
 
 def _keyed_cases(ctx: Evaluator, node: core.Reduce) -> list[Case]:
@@ -76,6 +92,9 @@ def first_yielded(ctx: Evaluator, node: core.Reduce) -> Any:
     if not isinstance(node.over, core.Generator) and not is_iterator:
         raise Untranslatable("of something that is no generator")
     cases = cases_of_reduction(ctx, node)
+    if len(cases) == 1 and len(cases[0].sources) == 1 and cases[0].sources[0].items.sorting is not None:
+        keyed_case, order, tie = _as_extreme(cases[0], is_first=True)
+        return _best(ctx, node, [keyed_case], order, tie)
     if any(source.items.position is None for case in cases for source in case.sources):
         raise Untranslatable(_UNORDERED, "use min(...) or max(...)")
     keyed = [replace(case, value=(case.value, _position(case) if case.sources else 0)) for case in cases]
@@ -98,24 +117,24 @@ def sorted_list(ctx: Evaluator, node: core.Reduce) -> Image:
     if len(cases) != 1 or len(cases[0].sources) != 1:
         raise Untranslatable(_NOT_ONE_COLLECTION, _USE_EXTREME)
     items, entry = cases[0].as_piece()
-    return _sorted(Sorting(items, entry, is_reversed, may_tie=node.key is not None and _may_tie(cases)))
+    may_tie = node.key is not None and _may_tie(cases)  # sorting is stable, also in reverse
+    sorting = Sorting(lambda element: entry(element)[1], is_reversed, items.position if may_tie else None)
+    return _sorted(items, lambda element: entry(element)[0], sorting)
 
 
 def sorted_by_value(collection: Any) -> Image:
-    piece = _only_piece(collection)
+    piece = only_piece(collection)
     if piece is None:
         raise Untranslatable(_NOT_ONE_COLLECTION, _USE_EXTREME)
     items, value = piece
-    return _sorted(Sorting(items, lambda element: (value(element), value(element)), is_reversed=False, may_tie=False))
+    return _sorted(items, value, Sorting(value, is_reversed=False, position=None))
 
 
-def _sorted(sorting: Sorting) -> Image:
-    """Return a list whose order only ``element_at`` knows. Whatever else depends on the order refuses it."""
-    unordered = replace(sorting.items, is_set=False, is_in_order=False, order=None)
-    return Image([(unordered, lambda element: sorting.entry(element)[0])], is_set=False, sorting=sorting)
+def _sorted(items: SymbolicCollection, value: Callable[[Any], Any], sorting: Sorting) -> Image:
+    return Image([(replace(items, is_set=False, is_in_order=False, order=None, sorting=sorting), value)], is_set=False)
 
 
-def _only_piece(collection: Any) -> tuple[SymbolicCollection, Callable[[Any], Any]] | None:
+def only_piece(collection: Any) -> tuple[SymbolicCollection, Callable[[Any], Any]] | None:
     """Return the elements from which a collection of unknown size is computed, and the function that does so."""
     if isinstance(collection, SymbolicCollection):
         return collection, lambda element: element
@@ -130,29 +149,34 @@ def element_at(ctx: Evaluator, collection: SymbolicCollection | Image, index: An
     """Translate ``collection[0]`` or ``collection[-1]``. An empty list is a model error, so any value will do."""
     if type(index) is not int or index not in (0, -1):
         raise Untranslatable("which is neither the first nor the last element of a list", _USE_EXTREME)
-    is_first = index == 0
+    piece = only_piece(collection)
+    if piece is None:
+        raise Untranslatable(_UNKNOWN_ORDER, _USE_EXTREME)
 
-    sorting = collection.sorting if isinstance(collection, Image) else None
-    sorting = sorting or _by_position(collection)
-    element, parts = ctx.fresh_value("x", sorting.items.kind)
-    if len(parts) != 1:
-        raise Untranslatable("of a collection of records", "choose among nodes, and look up their records")
-    source = Source(sorting.items, element, parts, sorting.items.contains(element))
-
-    tie: Tie = None
-    if sorting.may_tie:  # sorting is stable, also in reverse
-        tie = "first" if is_first else "last"
-    order = "<" if is_first != sorting.is_reversed else ">"
-    _, best = _best_quantified(ctx, Case((source,), (), sorting.entry(element)), order, tie)
+    items, value = piece
+    element, parts = ctx.fresh_value("x", items.kind)
+    case = Case((Source(items, element, parts, items.contains(element)),), (), value(element))
+    _, best = _best_quantified(ctx, *_as_extreme(case, is_first=index == 0))
     return best
 
 
-def _by_position(collection: SymbolicCollection | Image) -> Sorting:
-    piece = _only_piece(collection)
-    if piece is None or (position := piece[0].position) is None:
-        raise Untranslatable("of a collection whose order a proof does not know", _USE_EXTREME)
-    items, value = piece
-    return Sorting(items, lambda element: (value(element), position(element)), is_reversed=False, may_tie=False)
+def _as_extreme(case: Case, is_first: bool) -> tuple[Case, str, Tie]:
+    """Return the case with keys, the order and the tie under which its first or last value is the best one."""
+    (source,) = case.sources
+    sorting = source.items.sorting
+    if source.items.position is not None:
+        sorting = Sorting(source.items.position, is_reversed=False, position=None)
+    if sorting is None:
+        raise Untranslatable(_UNKNOWN_ORDER, _USE_EXTREME)
+    if len(source.parts) != 1:
+        raise Untranslatable("of a collection of records", "choose among nodes, and look up their records")
+
+    tie: Tie = None
+    if sorting.position is not None:
+        tie = "first" if is_first else "last"
+        source = replace(source, items=replace(source.items, order=sorting.position))
+    order = "<" if is_first != sorting.is_reversed else ">"
+    return Case((source,), case.conditions, (case.value, sorting.key(source.element))), order, tie
 
 
 def _best(ctx: Evaluator, node: core.Reduce, cases: Sequence[Case], order: str, tie: Tie) -> Any:
@@ -213,14 +237,12 @@ def _best_quantified(ctx: TranslatorState, case: Case, order: str, tie: Tie) -> 
     kind = ctx.vocabulary.kinds[str(variable)]
     rival = ctx.vocabulary.variable(f"rival of {variable}", kind)
     rival_key, rival_in_range, rival_position = substitute((key, in_range, position), (variable, rival))
-    loop_vars = ctx.loop_vars
-    ctx.loop_vars += (LoopVariable(variable, in_range), LoopVariable(rival, rival_in_range))
-    wins = term(compare_order(ctx, f"{order}=", rival_key, key))
-    if tie is not None:
-        # The best element must strictly beat those that a tie would favor.
-        is_better = term(compare_order(ctx, order, rival_key, key))
-        wins = z3.If(position < rival_position if tie == "first" else position > rival_position, is_better, wins)
-    ctx.loop_vars = loop_vars
+    with ctx.for_each(LoopVariable(variable, in_range), LoopVariable(rival, rival_in_range)):
+        wins = term(compare_order(ctx, f"{order}=", rival_key, key))
+        if tie is not None:
+            # The best element must strictly beat those that a tie would favor.
+            is_better = term(compare_order(ctx, order, rival_key, key))
+            wins = z3.If(position < rival_position if tie == "first" else position > rival_position, is_better, wins)
     is_best = substitute(wins, (rival, best))
 
     is_optimal = z3.ForAll([variable], z3.Implies(guard, is_best))

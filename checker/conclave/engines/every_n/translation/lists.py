@@ -20,6 +20,10 @@ def reverse(items: Any) -> Any:
     if isinstance(items, Image) and not items.is_set and len(items.pieces) == 1:
         ((source, value),) = items.pieces
         return Image([(reverse(source), value)], is_set=False)
+    if isinstance(items, SymbolicCollection) and (sorting := items.sorting) is not None:
+        among_ties = sorting.position
+        backward = None if among_ties is None else lambda item: -among_ties(item)
+        return replace(items, sorting=replace(sorting, is_reversed=not sorting.is_reversed, position=backward))
     if not isinstance(items, SymbolicCollection) or (position := items.position) is None:
         raise Untranslatable("of a collection whose order a proof does not know", _REMEDY)
     return replace(items, is_in_order=False, order=neg if items.is_in_order else lambda item: -position(item))

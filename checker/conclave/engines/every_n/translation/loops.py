@@ -24,6 +24,7 @@ from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import TermWitness
 from conclave.engines.every_n.translation.formulas import is_unsat, subterms, symbols_in
 from conclave.engines.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
+from conclave.engines.every_n.translation.least import only_piece
 from conclave.engines.every_n.translation.operators import is_concrete, is_sequence, term
 from conclave.engines.every_n.translation.records import RecordValue, substitute
 from conclave.engines.every_n.translation.rings import ring_distance
@@ -41,7 +42,8 @@ from conclave.engines.every_n.translation.signature import (
 )
 from conclave.engines.every_n.translation.statements import store
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
-from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.variables import load, subscript
 from conclave.engines.every_n.translation.writes import (
     Access,
     LoopVariable,
@@ -61,10 +63,12 @@ Outcomes = Sequence[tuple[Term, Any]]
 
 def loop(ctx: Evaluator, node: core.For) -> None:
     items = ctx.collection(node.over)
+    source, entry = only_piece(items) or (None, None)
     if is_sequence(items):
         breaks = _unroll(ctx, node, items)
-    elif isinstance(items, SymbolicCollection) and isinstance(items.kind, ScalarKind) and not items.may_repeat:
-        breaks = _parallel_loop(ctx, node, items.kind, items)
+    elif source and entry and isinstance(source.kind, ScalarKind) and not source.may_repeat:
+        view = items.view_of if isinstance(items, Image) else None
+        breaks = _parallel_loop(ctx, node, source.kind, source, partial(_run_for_element, ctx, node, entry, view))
     else:
         raise Untranslatable(subject=f"a loop over {node.over.text}", remedy="loop over self.Node, with if")
 
@@ -86,6 +90,18 @@ def _run_body(ctx: Evaluator, node: core.For, value: Any) -> list[Exit]:
     return iteration.breaks
 
 
+def _run_for_element(
+    ctx: Evaluator, node: core.For, entry: Callable[[Term], Any], view: Place | None, element: Term
+) -> list[Exit]:
+    """Python reads the entry of a map when the loop gets to it, so no other iteration may write that entry."""
+    if view is None:
+        return _run_body(ctx, node, entry(element))
+    place = subscript(ctx, view, element)
+    load(ctx, place)
+    with ctx.forbid_changes(place):
+        return _run_body(ctx, node, entry(element))
+
+
 def _unroll(ctx: Evaluator, node: core.For, values: Sequence[Any]) -> list[Exit]:
     breaks: list[Exit] = []
     for value in values:
@@ -97,7 +113,9 @@ def _unroll(ctx: Evaluator, node: core.For, values: Sequence[Any]) -> list[Exit]
     return breaks
 
 
-def _parallel_loop(ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection) -> list[Exit]:
+def _parallel_loop(
+    ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection, body: Callable[[Term], list[Exit]]
+) -> list[Exit]:
     """Execute all iterations at once. No iteration may write what another reads or writes."""
     frame = ctx.frame
     start = next(ctx.vocabulary.fresh_ids)
@@ -112,7 +130,10 @@ def _parallel_loop(ctx: Evaluator, node: core.For, kind: ScalarKind, items: Symb
     # A loop that may exit early runs only up to the havoc iteration ``last``.
     if _may_exit(node.body, counts_break=True):
         if items.position is None:
-            raise Untranslatable(remedy="use any(...), min(...) or max(...)", subject="leaving a loop over a set")
+            raise Untranslatable(
+                remedy="use any(...), min(...) or max(...)",
+                subject=f"leaving a loop over a {'sorted list' if items.sorting else 'set'}",
+            )
         last = ctx.havoc(variable.sort(), is_determined=True)
         var = LoopVariable(variable, z3.And(in_range, position <= _at(position, variable, last)))
 
@@ -128,7 +149,7 @@ def _parallel_loop(ctx: Evaluator, node: core.For, kind: ScalarKind, items: Symb
     before = _havoc_carried(ctx, node, changed, outer)
     frame.names = outer | before
     ctx.branch(node)
-    breaks = _run_body(ctx, node, value)
+    breaks = body(value)
     ctx.loop_vars = ctx.loop_vars[:-1]
     ctx.path = path
 

@@ -50,8 +50,10 @@ from conclave.engines.every_n.translation.signature import (
 )
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
 from conclave.engines.every_n.translation.symbolic_values import (
+    DictValue,
     Image,
     ListValue,
+    Place,
     Quotient,
     SymbolicCollection,
     Untranslatable,
@@ -134,6 +136,8 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
         return z3.And(value.is_some, value.field("is_filled"))
     if isinstance(value, RecordValue):
         return value.is_some
+    if isinstance(value, DictValue):
+        return truth(ctx, value.keys)
     if isinstance(value, Image):
         return z3.Or([result[1] if source is None else truth(ctx, source) for source, result in value.pieces])
     if isinstance(items := sets.as_collection(ctx, value), SymbolicCollection):
@@ -391,7 +395,7 @@ def _times(value: Any, factor: int) -> Any:
 
 
 def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
-    if is_open_sequence(collection):
+    if is_open_sequence(collection) or isinstance(collection, DictValue | Place):
         collection = sets.as_collection(ctx, collection)
     if isinstance(collection, SymbolicCollection):
         is_present, element = as_element(ctx, collection.kind, value)
@@ -416,10 +420,8 @@ def _is_in_piece(ctx: TranslatorState, value: Any, items: SymbolicCollection | N
     in_range = items.contains(element)
 
     # A comparison with a count may be a havoc value, of which each element needs its own.
-    loop_vars = ctx.loop_vars
-    ctx.loop_vars += tuple(LoopVariable(part, in_range) for part in parts)
-    is_hit = term(equal(ctx, value, result(element)))
-    ctx.loop_vars = loop_vars
+    with ctx.for_each(*(LoopVariable(part, in_range) for part in parts)):
+        is_hit = term(equal(ctx, value, result(element)))
     return z3.Exists(list(parts), z3.And(in_range, is_hit))
 
 

@@ -19,9 +19,11 @@ import z3
 
 from conclave.engines.every_n.translation import symbolic_values
 from conclave.engines.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
+from conclave.engines.every_n.translation.dicts import dict_comprehension
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import SumWitness
 from conclave.engines.every_n.translation.generators import (
+    KEEPS_ORDER,
     Case,
     Source,
     as_generator,
@@ -50,7 +52,7 @@ _ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...
 
 
 def reduction(ctx: Evaluator, node: core.Reduce) -> Any:
-    if node.kind not in ("next", "list", "tuple") and node.key is None:
+    if node.kind not in KEEPS_ORDER and node.key is None:
         ctx.order_free.update(clause.over for clause in as_generator(node.over).clauses)
     return REDUCTIONS[node.kind](ctx, node)
 
@@ -67,7 +69,7 @@ def _quantified(ctx: Evaluator, node: core.Reduce) -> Term:
             ctx.branch(generator.element)
             return truth(ctx, ctx.value(generator.element))
         operands = []
-        for value, source, _ in elements_of(ctx, clauses[0], ctx.collection(clauses[0].over), node.kind):
+        for value, source, _ in elements_of(ctx, clauses[0], ctx.collection(clauses[0].over), node):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
@@ -236,10 +238,6 @@ def _element_kinds(ctx: Evaluator, values: Sequence[Term]) -> list[ScalarKind]:
     return [kind for kind in kinds if kind.element is None and all(value.sort() == kind.sort for value in values)]
 
 
-def _refused(ctx: Evaluator, node: core.Reduce) -> Any:
-    raise Untranslatable("which makes a dict", "compute each entry where it is used, in a method")
-
-
 def _sorted(ctx: Evaluator, node: core.Reduce) -> Any:
     """Translate ``sorted``. For distinct integers in ascending order, it only fixes the order of iteration."""
     if node.key is not None or node.reverse is not None:
@@ -254,7 +252,7 @@ def _sorted(ctx: Evaluator, node: core.Reduce) -> Any:
     if isinstance(items, tuple) and all(type(item) is int for item in items):
         return ListValue(sorted(set(items) if isinstance(items, SetLiteral) else items))
     if isinstance(items, SymbolicCollection) and not items.may_repeat and all_of(items.kind).is_in_order:
-        return replace(items, is_set=False, is_in_order=True)
+        return replace(items, is_set=False, is_in_order=True, sorting=None)
     return sorted_by_value(items)
 
 
@@ -265,5 +263,5 @@ REDUCTIONS: dict[str, Callable[[Evaluator, core.Reduce], Any]] = {
     "sum": _sum,
     "next": first_yielded,
     "sorted": _sorted,
-    "dict": _refused,
+    "dict": dict_comprehension,
 }

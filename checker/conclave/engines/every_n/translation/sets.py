@@ -11,7 +11,13 @@ from conclave.engines.every_n.translation.records import SetLiteral, parts_of
 from conclave.engines.every_n.translation.sequences import elements, is_open_sequence
 from conclave.engines.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
-from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.symbolic_values import (
+    DictValue,
+    Place,
+    SymbolicCollection,
+    Untranslatable,
+    all_of,
+)
 
 SET_OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "|": z3.Or,
@@ -51,7 +57,11 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
 
 
 def as_collection(ctx: TranslatorState, value: Any) -> Any:
-    """Return the elements of an array or of a sequence in a message, and any other value unchanged."""
+    """Return the elements of an array or of a sequence in a message, the keys of a mapping, or else ``value``."""
+    if isinstance(value, DictValue):
+        return value.keys
+    if isinstance(value, Place) and value.is_map:
+        return all_of(value.leaf.keys[len(value.keys)])
     if is_open_sequence(value):
         return elements(ctx, value)
     if not is_array(value):

@@ -111,6 +111,14 @@ class TranslatorState:
         yield
         self.filters = before
 
+    @contextmanager
+    def for_each(self, *loop_vars: LoopVariable) -> Iterator[None]:
+        """Give each value of the variables its own havoc values and requirements inside the block."""
+        before = self.loop_vars
+        self.loop_vars += loop_vars
+        yield
+        self.loop_vars = before
+
     def branch(self, node: core.Node, *conditions: Term, is_code: bool = True) -> None:
         """Record the condition under which Python reaches ``node``, so that validation covers it."""
         ranges = (loop.in_range for loop in self.loop_vars)

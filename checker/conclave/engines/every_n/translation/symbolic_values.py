@@ -68,6 +68,18 @@ class Place:
 
 
 @dataclass(frozen=True, eq=False)
+class Sorting:
+    """The order of a result of ``sorted``: by the ``key`` of each element.
+
+    ``position``: rises among the elements with the same key. It is None if their order makes no difference.
+    """
+
+    key: Callable[[Any], Any]
+    is_reversed: bool
+    position: Callable[[Term], Term] | None
+
+
+@dataclass(frozen=True, eq=False)
 class SymbolicCollection:
     """The values of a type that satisfy ``contains``.
 
@@ -75,6 +87,7 @@ class SymbolicCollection:
     ``copies``, ``weight``: the multiplicity of an element, for formulas (if they track it) and for witnesses.
     ``is_in_order``: iteration is in ascending order.
     ``order``: otherwise, if the order is known, the function that gives each element a number that rises with it.
+    ``sorting``: otherwise, the order if it is sorted. This gives only its first and last element.
     ``is_whole``: it contains all values of its type.
     ``is_list``: it is known to be a ``list``.
     """
@@ -88,6 +101,7 @@ class SymbolicCollection:
     capacity: Term = None
     is_in_order: bool = False
     order: Callable[[Term], Term] | None = None
+    sorting: Sorting | None = None
     is_whole: bool = False
     is_list: bool = False
 
@@ -114,19 +128,6 @@ def all_of(kind: AnyKind) -> SymbolicCollection:
 
 
 @dataclass(frozen=True, eq=False)
-class Sorting:
-    """The order of a list. ``entry`` maps each of ``items`` to a (value, key) pair.
-
-    ``may_tie``: different values may have the same key. They stay in the order of ``items``, which is then known.
-    """
-
-    items: SymbolicCollection
-    entry: Callable[[Any], Any]
-    is_reversed: bool
-    may_tie: bool
-
-
-@dataclass(frozen=True, eq=False)
 class Image:
     """The result of a comprehension that computes new values from a collection of unknown size.
 
@@ -137,11 +138,19 @@ class Image:
 
     pieces: Sequence[tuple[SymbolicCollection | None, Any]]
     is_set: bool
-    sorting: Sorting | None = None  # of a result of ``sorted``
+    view_of: Place | None = None  # the map whose ``values()`` or ``items()`` these are
 
 
 class ListValue(tuple[Any, ...]):
     """A list or range of known length. Unlike a tuple, it never equals a tuple."""
+
+
+@dataclass(frozen=True, eq=False)
+class DictValue:
+    """A local dict. ``lookup`` gives an arbitrary value for a missing key, since that is a model error."""
+
+    keys: SymbolicCollection | Image | ListValue
+    lookup: Callable[[Any], Any]
 
 
 @dataclass(frozen=True, eq=False)
@@ -175,7 +184,7 @@ class Quotient:
 
 @dataclass(frozen=True, eq=False)
 class Method:
-    """A bound method: ``function`` of ``receiver``, or method ``name`` of the state variable at ``place``."""
+    """A bound method: ``function`` of ``receiver``, or method ``name`` of it or of the variable at ``place``."""
 
     function: Callable[..., Any] | None = None
     place: Place | None = None

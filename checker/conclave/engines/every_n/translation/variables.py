@@ -16,7 +16,7 @@ import z3
 from conclave.engines.every_n.translation.cardinality import cardinality_facts, exact_copies
 from conclave.engines.every_n.translation.evidence import DEFAULT_CAPACITY
 from conclave.engines.every_n.translation.operators import as_element, term
-from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
+from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of, substitute
 from conclave.engines.every_n.translation.sets import as_collection, record_element_kind
 from conclave.engines.every_n.translation.signature import (
     COPIES,
@@ -29,7 +29,13 @@ from conclave.engines.every_n.translation.signature import (
     convert,
 )
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
-from conclave.engines.every_n.translation.symbolic_values import OnLink, Place, SymbolicCollection, Untranslatable
+from conclave.engines.every_n.translation.symbolic_values import (
+    DictValue,
+    OnLink,
+    Place,
+    SymbolicCollection,
+    Untranslatable,
+)
 from conclave.engines.every_n.translation.writes import Keys, LoopVariable, Write, value_after
 from conclave.language import coordination
 
@@ -88,6 +94,16 @@ def load(ctx: TranslatorState, place: Place) -> Any:
     return place.kind.value([as_term(part) for part in parts])
 
 
+def as_dict(ctx: TranslatorState, mapping: DictValue | Place) -> DictValue:
+    """Return a dict as it is, or the current entries of a map."""
+    if isinstance(mapping, DictValue):
+        return mapping
+    keys = as_collection(ctx, mapping)
+    key = ctx.fresh("key", keys.kind)
+    value = load(ctx, subscript(ctx, mapping, key))
+    return DictValue(keys, lambda wanted: substitute(value, (key, next_key(mapping, wanted))))
+
+
 def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
     """Refuse a stale alias of a map. In Python the local name holds a copy, which the formulas do not keep."""
     if place.snapshot is not None and not is_unchanged_since(ctx, place.snapshot):
@@ -143,6 +159,8 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
             set_membership(ctx, place, element, TRUE)
     elif place.is_set and isinstance(items := as_collection(ctx, value), SymbolicCollection):
         _fill(ctx, place, items)
+    elif place.is_map and isinstance(value, DictValue | Place):
+        _put_entries(ctx, place, as_dict(ctx, value))
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
             # The end of an unbounded type is arbitrary, and every finite run stays within some end.
@@ -152,7 +170,20 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
                 ctx.require(fact)
             ctx.write(leaf, Write(ctx.path, place.keys, new))
     else:
-        raise Untranslatable("an assignment of more than a simple value, a record or a set")
+        raise Untranslatable("an assignment of more than a simple value, a record, a set or a dict")
+
+
+def _put_entries(ctx: TranslatorState, place: Place, table: DictValue) -> None:
+    """Write all entries of a map in parallel. A dict that lacks one is a model error."""
+    kind = place.leaf.keys[len(place.keys)]
+    key = ctx.fresh("key", kind)
+    each_key = LoopVariable(key, kind.contains(key))
+    before = snapshot(ctx, place)
+    with ctx.for_each(each_key):
+        put(ctx, subscript(ctx, place, key), table.lookup(key))
+    for name, earlier in before.items():
+        new = ctx.writes[name][len(earlier) :]
+        ctx.writes[name] = (*earlier, *(replace(write, loop_vars=(each_key, *write.loop_vars)) for write in new))
 
 
 def set_membership(ctx: TranslatorState, place: Place, value: Any, is_in: Term) -> None:
