@@ -1,6 +1,6 @@
 """The engine ``every-n``: parameterized verification, which proves a property for every number of nodes.
 
-Start with ``EveryNEngine._check``. It first searches the smallest instances, since a false property fails there
+Start with ``_Attempt.run``. It first searches the smallest instances, since a false property fails there
 sooner than its proof does. It then proves each invariant by induction, and the other properties by termination. A
 proof counts only after its formulas have been validated against the compiled model, and after small instances and
 random runs have not contradicted it. A property without a proof is *violated* if a small instance shows that, and
@@ -11,24 +11,23 @@ Beside the explorer, the engine reports only proofs: its counterexamples would b
 
 from __future__ import annotations
 
-import time
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, deadline_scope, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
-from conclave.checking.adapters.every_n.failed_proofs import search_deadline, with_diagnosis
-from conclave.checking.adapters.every_n.lemma_file import LEMMAS, check_lemma_file, lemma_methods, write_lemma_file
+from conclave.checking.adapters.every_n.failed_proofs import failed_test, search_deadline, with_diagnosis
+from conclave.checking.adapters.every_n.invariants import InvariantVerdicts
+from conclave.checking.adapters.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion, find_model_error
 from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
-from conclave.checking.adapters.every_n.termination import TerminationVerdicts
+from conclave.checking.adapters.every_n.termination import Answer, TerminationVerdicts
 from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.adapters.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.checking.verdicts.certificates import CertificateWriter, parameters_except_n, write_every_n_certificate
-from conclave.checking.verdicts.unknown import out_of_time, stop_with_remedy, stopped_by
+from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
+from conclave.checking.verdicts.unknown import stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
@@ -43,12 +42,6 @@ from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS
 from conclave.semantics.results.model_properties import state_properties, temporal_properties
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
-
-if TYPE_CHECKING:
-    from conclave.engines.every_n.invariants.proof import Proof, ProofGap
-    from conclave.engines.every_n.prover import InvariantProver
-
-BUG_NOTICE = "This is a bug in Conclave: please report it"
 
 _ASSUMES_NO_MODEL_ERROR = "a proof for every n is about the runs without a model error; use --engine explorer"
 _ENDS_AT_ERROR = Stop(Cause.MODEL_ERROR, "the proof covers only runs without a model error; fix that error first")
@@ -80,12 +73,12 @@ class EveryNEngine(Engine):
                 if find_failed_assertion(timed) is not None:
                     return timed_run(request, request.model, [], ())
                 return self._prove_in_turn(request)
-            return self._check(request, timed=timed)
+            return _Attempt(request, TerminationVerdicts(request, _builder(request.model))).run(timed)
 
     def _prove_in_turn(self, request: Request) -> Run:
         """Report each proof as soon as it is tested. A counterexample would be about another number of nodes."""
         model = request.model
-        termination = TerminationVerdicts(request, self._builder(model), BUG_NOTICE)
+        termination = TerminationVerdicts(request, _builder(model))
         verdicts = []
         is_promising = _is_promising(request)
         for name in _provable(request):
@@ -101,7 +94,7 @@ class EveryNEngine(Engine):
 
             request.report_activity(f"a proof of {name} for every n", is_promising)
             try:
-                verdict = self._check(replace(request, properties=(name,)), termination).verdict(name)
+                verdict = _Attempt(replace(request, properties=(name,)), termination).run().verdict(name)
             except (ModelMistake, UsageError, KeyError):  # it cannot be translated, or is left out
                 is_promising = False
                 continue
@@ -112,129 +105,156 @@ class EveryNEngine(Engine):
                 request.on_verdict(verdict)
         return timed_run(request, model, verdicts, ())
 
-    def _builder(self, model: Model) -> VerdictBuilder:
-        return VerdictBuilder(self.name, model, Extent(Method.EVERY_N, limits=(WITHOUT_MODEL_ERRORS,)))
 
-    def _check(
-        self, request: Request, termination: TerminationVerdicts | None = None, timed: Request | None = None
-    ) -> Run:
-        from conclave.engines.every_n.prover import InvariantProver, with_all_obstacles
-        from conclave.engines.smt.solvers import session
+class _Attempt:
+    """Tries to prove the properties of one request."""
 
+    def __init__(self, request: Request, termination: TerminationVerdicts) -> None:
         states = [prop for prop in request.selection.states if prop.is_plain]
-        invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
-        liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in invariants]
-        liveness += [prop for prop, formula in request.selection.temporal if not is_ctl(formula)]
+        self._invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
+        self._liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in self._invariants]
+        self._liveness += [prop for prop, formula in request.selection.temporal if not is_ctl(formula)]
+        self._properties = [*self._invariants, *self._liveness]
 
-        if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
-            raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
-        if (lemma_path := request.option(LEMMAS)) is not None:
-            if len([*invariants, *liveness]) != 1:
-                raise UsageError("--lemmas is about one property: name it with --property, such as uniqueness")
-            check_lemma_file(lemma_path, type(request.model))
-        names = [prop.name for prop in state_properties(request.model)]
-        names += [prop.name for prop in temporal_properties(request.model)]
-        check_lemma_targets(request.model, names)
+        self._request = request
+        self._builder = _builder(request.model)
+        self._small = SmallInstances(request)
+        self._termination = termination
+        self._provers: dict[str, InvariantVerdicts | TerminationVerdicts] = {}
+        self._decided: dict[str, Verdict] = {}
+        self._notes: list[str] = []
 
-        builder = self._builder(request.model)
-        termination = termination or TerminationVerdicts(request, builder, BUG_NOTICE)
-        small = SmallInstances(request)
-        properties = [*invariants, *liveness]
-        decided: dict[str, Verdict] = {}
-        notes: list[str] = []
-        certificates: dict[str, CertificateWriter] = {}
-        gaps: dict[str, ProofGap] = {}
-        proofs: dict[str, Proof] = {}
-        interrupted = False
+    def run(self, timed: Request | None = None) -> Run:
+        """timed: the request whose model is searched for errors if something is proved."""
+        request = self._request
+        _check_options(request, len(self._properties))
+        stop = self._decide_all()
+        interrupted = stop is not None and stop.cause is Cause.INTERRUPT
 
-        def record(verdict: Verdict, proof_notes: list[str]) -> None:
-            decided[verdict.property] = verdict
-            notes.extend(proof_notes)
-
-        try:
-            with interruptible(request.deadline), session():
-                # Refusals and cheap answers come first, since one proof may use up the time.
-                if invariants:
-                    prover = InvariantProver(request.model)
-                if not request.is_beside_explorer:
-                    asked = [*(prop.name for prop in properties), *_errors_to_search(request)]
-                    decided |= small.counterexamples(asked, FIRST_SIZES)
-                for prop in liveness:
-                    if prop.name not in decided and (answer := termination.decide_at_once(prop)):
-                        record(*answer)
-
-                waiting = [invariant for invariant in invariants if invariant.name not in decided]
-                while waiting:
-                    invariant = waiting.pop(0)
-                    limit = search_deadline(request, len(waiting))
-                    record(
-                        *_prove_invariant(prover, invariant, builder, request, small, limit, proofs=proofs, gaps=gaps)
-                    )
-                for prop in liveness:
-                    if prop.name not in decided:
-                        record(*termination.decide(prop))
-        except ModelMistake as mistake:
-            if request.is_beside_explorer:
-                raise
-            _check_predicates(request)
-            with session():
-                raise with_all_obstacles(mistake, request.model, [prop.function for prop in invariants]) from None
-        except GaveUp as problem:
-            stop = stopped_by(problem, request.deadline)
-            interrupted = stop.cause is Cause.INTERRUPT
-            decided |= {prop.name: builder.unknown(prop, stop) for prop in properties if prop.name not in decided}
-
-        certificates |= {name: partial(prover.certificate, proof) for name, proof in proofs.items()}
-        certificates |= termination.certificates
-        gaps |= termination.gaps
-
-        verdicts = list(withdraw_uncovered([decided[prop.name] for prop in properties]))
+        verdicts = list(withdraw_uncovered([self._decided[prop.name] for prop in self._properties]))
         if not request.is_beside_explorer:
             if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
                 _check_predicates(request)
             if not interrupted:
-                verdicts = _refute_unproved(small, verdicts)
-                verdicts = [with_diagnosis(request, verdict, gaps.get(verdict.property)) for verdict in verdicts]
-        error = decided.get(NO_MODEL_ERROR.name)
+                verdicts = [self._diagnosed(verdict) for verdict in _refute_unproved(self._small, verdicts)]
+
+        error = self._decided.get(NO_MODEL_ERROR.name)
         if error is None and timed is not None and any(verdict.outcome is Outcome.HOLDS for verdict in verdicts):
             error = find_model_error(timed)
         if error is not None:
-            verdicts = [v.as_unknown(_ENDS_AT_ERROR) if v.outcome is Outcome.HOLDS else v for v in verdicts]
-        verdicts = _test_proofs(request, small, verdicts)
+            verdicts = [_despite_model_error(verdict) for verdict in verdicts]
+        verdicts = [self._with_files(verdict) for verdict in _test_proofs(request, self._small, verdicts)]
 
-        if lemma_path is not None:
-            name = verdicts[0].property
-            note = f"no lemmas are written: {name} is not proved"
-            if verdicts[0].outcome is Outcome.HOLDS:
-                with session():
-                    if liveness:
-                        guessed = termination.guessed_methods(name)
-                    else:
-                        guessed = lemma_methods(name, *prover.guessed_lemmas(proofs[name]))
-                    note = write_lemma_file(lemma_path, name, *guessed)
-            notes.append(note)
-
-        path = request.option(CERTIFICATE)
-        if path is not None:
-            (verdict,) = verdicts
-            note = f"no certificate is written: {verdict.property} is not proved"
-            if verdict.outcome is Outcome.HOLDS:
-                with session():
-                    verdicts[0], note = write_every_n_certificate(
-                        path, request, verdict, certificates[verdict.property]
-                    )
-            notes.append(note)
-
-        given = request.model.parameters.get("n")
-        if given != getattr(request.model.declared_parameters.get("n"), "default", given):
-            notes.append(f"n={given} is ignored: the proof is for every n")
         left_out = dict(request.selection.left_out)
         if error is not None:
             verdicts.append(error)
         elif verdicts and request.selection.errors and not request.properties:
             left_out[NO_MODEL_ERROR.name] = _ASSUMES_NO_MODEL_ERROR
+        notes = [*self._notes, *_notes_on_n(request.model)]
         result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
         return replace(result, parameters=parameters_except_n(request.model))
+
+    def _decide_all(self) -> Stop | None:
+        """Give each property a verdict. Return what has ended the proofs early, if anything has."""
+        from conclave.engines.every_n.prover import with_all_obstacles
+        from conclave.engines.smt.solvers import session
+
+        request = self._request
+        try:
+            with interruptible(request.deadline), session():
+                self._decide_cheapest_first()
+        except ModelMistake as mistake:
+            if request.is_beside_explorer:
+                raise
+            _check_predicates(request)
+            with session():
+                raise with_all_obstacles(mistake, request.model, [prop.function for prop in self._invariants]) from None
+        except GaveUp as problem:
+            stop = stopped_by(problem, request.deadline)
+            for prop in filter(self._is_open, self._properties):
+                self._decided[prop.name] = self._builder.unknown(prop, stop)
+            return stop
+        return None
+
+    def _decide_cheapest_first(self) -> None:
+        """Refusals and cheap answers come first, since one proof may use up the time."""
+        request = self._request
+        if self._invariants:
+            induction = InvariantVerdicts(request, self._builder, self._small)
+        if not request.is_beside_explorer:
+            asked = [*(prop.name for prop in self._properties), *_errors_to_search(request)]
+            self._decided = self._small.counterexamples(asked, FIRST_SIZES)
+        for prop in filter(self._is_open, self._liveness):
+            if answer := self._termination.decide_at_once(prop):
+                self._record(self._termination, answer)
+
+        waiting = [invariant for invariant in self._invariants if self._is_open(invariant)]
+        while waiting:
+            invariant = waiting.pop(0)
+            self._record(induction, induction.decide(invariant, search_deadline(request, len(waiting))))
+        for prop in filter(self._is_open, self._liveness):
+            self._record(self._termination, self._termination.decide(prop))
+
+    def _is_open(self, prop: Property | TemporalProperty) -> bool:
+        return prop.name not in self._decided
+
+    def _record(self, prover: InvariantVerdicts | TerminationVerdicts, answer: Answer) -> None:
+        verdict, notes = answer
+        self._provers[verdict.property] = prover
+        self._decided[verdict.property] = verdict
+        self._notes += notes
+
+    def _diagnosed(self, verdict: Verdict) -> Verdict:
+        prover = self._provers.get(verdict.property)
+        return verdict if prover is None else with_diagnosis(self._request, verdict, prover.gaps.get(verdict.property))
+
+    def _with_files(self, verdict: Verdict) -> Verdict:
+        """Write the lemmas and the certificate that the options ask for. The verdict then names its certificate."""
+        from conclave.engines.smt.solvers import session
+
+        name = verdict.property
+        if (path := self._request.option(LEMMAS)) is not None:
+            note = f"no lemmas are written: {name} is not proved"
+            if verdict.outcome is Outcome.HOLDS:
+                with session():
+                    note = write_lemma_file(path, name, *self._provers[name].guessed_methods(name))
+            self._notes.append(note)
+
+        if (path := self._request.option(CERTIFICATE)) is not None:
+            note = f"no certificate is written: {name} is not proved"
+            if verdict.outcome is Outcome.HOLDS:
+                writer = self._provers[name].certificates[name]
+                with session():
+                    verdict, note = write_every_n_certificate(path, self._request, verdict, writer)
+            self._notes.append(note)
+        return verdict
+
+
+def _builder(model: Model) -> VerdictBuilder:
+    return VerdictBuilder(EVERY_N, model, Extent(Method.EVERY_N, limits=(WITHOUT_MODEL_ERRORS,)))
+
+
+def _check_options(request: Request, property_count: int) -> None:
+    if request.option(CERTIFICATE) is not None and property_count != 1:
+        raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
+    if (lemma_path := request.option(LEMMAS)) is not None:
+        if property_count != 1:
+            raise UsageError("--lemmas is about one property: name it with --property, such as uniqueness")
+        check_lemma_file(lemma_path, type(request.model))
+    names = [prop.name for prop in state_properties(request.model)]
+    names += [prop.name for prop in temporal_properties(request.model)]
+    check_lemma_targets(request.model, names)
+
+
+def _notes_on_n(model: Model) -> list[str]:
+    given = model.parameters.get("n")
+    is_default = given == getattr(model.declared_parameters.get("n"), "default", given)
+    return [] if is_default else [f"n={given} is ignored: the proof is for every n"]
+
+
+def _despite_model_error(verdict: Verdict) -> Verdict:
+    """A violation stands, but a proof has left out the runs that end at the error."""
+    return verdict.as_unknown(_ENDS_AT_ERROR) if verdict.outcome is Outcome.HOLDS else verdict
 
 
 def translation_error(model: Model) -> str | None:
@@ -317,8 +337,8 @@ def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict
         RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
 
     def refuted(verdict: Verdict) -> Verdict:
-        problem = f"the proof failed its test: {verdict.property} is violated with n={violated[verdict.property]}"
-        return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, f"{problem}. {BUG_NOTICE}"))
+        problem = f"{verdict.property} is violated with n={violated[verdict.property]}"
+        return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, failed_test(problem)))
 
     return [refuted(v) if v.property in violated else v for v in verdicts]
 
@@ -329,81 +349,3 @@ def _refute_unproved(small: SmallInstances, verdicts: list[Verdict]) -> list[Ver
     refuted = small.counterexamples(unproved)
 
     return [refuted.get(verdict.property, verdict) for verdict in verdicts]
-
-
-def _claim_of(prop: Property, gap: ProofGap) -> str:
-    return f'the lemma "{gap.lemma.description}"' if gap.lemma.description else prop.name
-
-
-def _out_of_time(prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request) -> Verdict:
-    """Return "unknown" with a step that still lacks a lemma and, if the time suffices, with a state before it."""
-    gap = prover.first_gap(prop.function)
-    if gap is None:
-        return builder.unknown(prop, out_of_time(request.deadline))
-
-    search = f"the search for lemmas with which step {gap.step.name} preserves {_claim_of(prop, gap)}"
-    stop = stop_with_remedy(Cause.TIME, f"{OutOfTime.after(request.deadline)}, in {search}", "write a @lemma")
-    return with_diagnosis(request, builder.unknown(prop, stop), gap)
-
-
-def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str:
-    subject = _claim_of(prop, gap)
-    if gap.step.is_first:
-        return f"no proof found: an initial state may violate {subject}"
-    reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
-    if position := prover.inexact_position(gap):
-        reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
-    return reason
-
-
-def _prove_invariant(
-    prover: InvariantProver,
-    prop: Property,
-    builder: VerdictBuilder,
-    request: Request,
-    small: SmallInstances,
-    limit: Deadline,
-    *,
-    proofs: dict[str, Proof],
-    gaps: dict[str, ProofGap],
-) -> tuple[Verdict, list[str]]:
-    """Return the verdict on an invariant, and notes on the lemmas of its proof. Add to ``proofs`` or ``gaps``."""
-    from conclave.engines.every_n.invariants.proof import ProofGap
-    from conclave.engines.every_n.prover import LemmasNeeded
-    from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
-
-    started = time.perf_counter()
-
-    def is_false() -> bool:
-        return not request.is_beside_explorer and bool(small.counterexamples([prop.name]))
-
-    try:
-        with deadline_scope(limit):
-            proof = prover.prove(prop.function, is_false)
-    except OutOfTime:
-        if request.is_beside_explorer:
-            raise
-        return _out_of_time(prover, prop, builder, request), []
-    except LemmasNeeded:
-        if not request.is_beside_explorer and (refuted := small.counterexamples([prop.name])):
-            return refuted[prop.name], []
-        raise
-    evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
-
-    if isinstance(proof, ProofGap):
-        gaps[prop.name] = proof
-        return builder.build(prop, Outcome.UNKNOWN, _describe_gap(prover, prop, proof), **evidence), []
-
-    try:
-        validated = prover.validate(prop.function, proof)
-    except NotCovered as problem:
-        reason = f"the proof is not validated: {problem}"
-        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
-    except TranslationMismatch as problem:
-        reason = f"the proof failed its test: {problem}. {BUG_NOTICE}"
-        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
-
-    notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
-    notes.append(f"for {prop.name}, {validated}")
-    proofs[prop.name] = proof
-    return builder.limited_by(prover.limits(prop.function)).build(prop, Outcome.HOLDS, **evidence), notes

@@ -21,11 +21,16 @@ if TYPE_CHECKING:
 
 DIAGNOSIS_SHARE = 0.15
 MAX_DIAGNOSIS_SECONDS = 5.0
-"""The end of the time is kept for the diagnosis. A proof that is found that late would seldom be validated in time."""
-
+"""The end of the time is kept for the diagnosis. With less, a search that runs out of time shows no state. With more,
+the slowest proofs of ``python -m benchmarks.elections`` need a higher ``--seconds``."""
 
 LATER_SHARE = 0.85
-"""A search gets this share of the time for each invariant that waits for it."""
+"""A search gets this share of the time for each invariant that waits for it. At 1, a search that fails leaves the
+others undecided. Equal shares would cut off the first, which is uniqueness and mostly the hardest."""
+
+
+def failed_test(problem: object) -> str:
+    return f"the proof failed its test: {problem}. This is a bug in Conclave: please report it"
 
 
 def search_deadline(request: Request, waiting: int = 0) -> Deadline:

@@ -20,8 +20,11 @@ from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Verdict
 
 _SAMPLED_SIZES = (3, MAX_NODES, 5, 8)
-"""A model with assertions gets random runs with these numbers of nodes, unless they are searched completely."""
+"""A model with assertions gets random runs with these numbers of nodes, unless they are searched completely.
+Without the larger ones, an assertion that only many nodes can fail stays hidden behind a proof."""
+
 _RUNS = 500
+"""Runs for each size. Fewer miss rare failures, and more delay every proof of a model with assertions."""
 
 
 def find_model_error(request: Request) -> Verdict | None:

@@ -18,15 +18,22 @@ from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Verdict
 
 MAX_NODES = 4
+"""With three, a node and one vote are a majority, which hides mistakes in counting: the wrong ``learners`` of ``python
+-m benchmarks.elections`` would stay unknown. Five nodes seldom fit into ``MAX_STATES``."""
+
 ALL_SIZES = range(1, MAX_NODES + 1)
 
 FIRST_SIZES = (1, 2)
-"""These instances are searched before a proof is tried, since they take less time than a proof that fails."""
+"""These instances are searched before a proof is tried, since they take less time than a proof that fails.
+A third node would add the time for compiling and searching it to every proof."""
 
 SECONDS_PER_INSTANCE = 0.5
+"""Limit of a search that tests a proof. Every proof may wait this long for each size. With less, compiling the model
+uses it up, and nothing is tested."""
 
 MAX_STATES = 20_000
-"""Limit of a search for a counterexample. Once an instance exceeds it, larger ones are not tried."""
+"""Limit of a search for a counterexample. Once an instance exceeds it, larger ones are not tried. With less,
+wrong variants in ``python -m benchmarks.elections`` turn unknown. More takes the time of the diagnosis."""
 
 
 class SmallInstances:
@@ -58,12 +65,13 @@ class SmallInstances:
 
     def violations(self, names: Sequence[str]) -> dict[str, int]:
         """Like ``small_violations``, without the instances in which the properties are known to hold."""
-        sizes = [n for n in ALL_SIZES if not all(self._holds(n, name) for name in names)]
+        sizes = [n for n in ALL_SIZES if not all(self.confirmation(n, name) is not None for name in names)]
         return small_violations(self._request.model, names, sizes)
 
-    def _holds(self, n: int, name: str) -> bool:
+    def confirmation(self, n: int, name: str) -> Verdict | None:
+        """Return the verdict if a search so far has shown that the property holds with ``n`` nodes."""
         verdict = self._verdicts[n].get(name)
-        return verdict is not None and verdict.outcome is Outcome.HOLDS
+        return verdict if verdict is not None and verdict.outcome is Outcome.HOLDS else None
 
     def _search(self, n: int, names: Sequence[str]) -> list[Verdict]:
         model = self._request.model

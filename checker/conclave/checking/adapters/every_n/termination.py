@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.checking.adapters.every_n.failed_proofs import failed_test
 from conclave.checking.verdicts.certificates import CertificateWriter
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -33,16 +34,15 @@ Answer = tuple[Verdict, list[str]]
 
 
 class TerminationVerdicts:
-    """Decides properties by proving termination. ``bug_notice`` is appended if a proof fails its validation."""
+    """Decides properties by proving termination."""
 
-    def __init__(self, request: Request, builder: VerdictBuilder, bug_notice: str) -> None:
+    def __init__(self, request: Request, builder: VerdictBuilder) -> None:
         self.certificates: dict[str, CertificateWriter] = {}
         self.gaps: dict[str, ProofGap] = {}
         self._conditions: dict[str, TerminationConditions] = {}
         self._proofs: dict[str, TerminationProof] = {}
         self._request = request
         self._builder = builder
-        self._bug_notice = bug_notice
 
     @cached_property
     def _termination(self) -> TerminationProver:
@@ -135,8 +135,7 @@ class TerminationVerdicts:
         except NotCovered as problem:
             return self._unknown(prop, f"the proof is not validated: {problem}", started, problem.position)
         except TranslationMismatch as problem:
-            reason = f"the proof failed its test: {problem}. {self._bug_notice}"
-            return self._unknown(prop, reason, started, problem.position)
+            return self._unknown(prop, failed_test(problem), started, problem.position)
 
         seconds = time.perf_counter() - started
         notes = [f"the proof of {prop.name} uses the {part}" for part in termination.describe(proof)]

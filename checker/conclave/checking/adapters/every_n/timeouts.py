@@ -21,15 +21,16 @@ from conclave.language.timeouts.budget import (
     EARLY_TIMEOUTS_LEFT,
     UnstatedBudget,
     budget_of,
+    shown_budget,
     with_early_timeouts,
 )
-from conclave.language.timeouts.parameters import LEADER_WITHIN, leader_limit
+from conclave.language.timeouts.parameters import LEADER_WITHIN, has_durations, leader_limit
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
-_NEEDS_TIMING = f"a proof for every n is about any timing, under which this is violated; use --engine {EXPLORER}"
+_IGNORES_TIMING = f"a proof for every n ignores timing; use --engine {EXPLORER}"
 
 
 def without_timing(model: Model) -> Model:
@@ -48,7 +49,7 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
     if names and leader_limit(request.model) is not None:
         names = tuple(name for name in names if normalize_property_name(name) != normalize_property_name(LEADER_WITHIN))
         if not names:
-            return all_unknown(request, EVERY_N, Stop(Cause.UNSUPPORTED, _NEEDS_TIMING))
+            return all_unknown(request, EVERY_N, Stop(Cause.UNSUPPORTED, _IGNORES_TIMING))
 
     result = prove(replace(request, model=without_timing(request.model), properties=names))
     refuted = [verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.VIOLATED]
@@ -56,7 +57,8 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
     model = request.model
     if isinstance(budget_of(model), UnstatedBudget):
         model = with_early_timeouts(model, FALLBACK_BUDGET)
-    timed = SmallInstances(replace(request, model=model)).counterexamples(refuted)
+    small = SmallInstances(replace(request, model=model))
+    timed = small.counterexamples(refuted)
     temporal = {prop.name for prop, _ in request.selection.temporal}
 
     def with_timing(verdict: Verdict) -> Verdict:
@@ -65,7 +67,7 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
         if verdict.property in refuted:
             # A suite may skip what is unsupported, but never an invariant whose proof has failed.
             cause = Cause.UNSUPPORTED if verdict.property in temporal else Cause.INCONCLUSIVE
-            unknown = verdict.as_unknown(Stop(cause, _NEEDS_TIMING), keeps_trace=False)
+            unknown = verdict.as_unknown(Stop(cause, _why_unproved(verdict, small, model)), keeps_trace=False)
             return replace(unknown, position=verdict.position)  # where it is violated under any timing
         return verdict
 
@@ -73,3 +75,22 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
     return replace(
         result, model=request.model, parameters=parameters, verdicts=tuple(map(with_timing, result.verdicts))
     )
+
+
+def _why_unproved(violation: Verdict, small: SmallInstances, model: Model) -> str:
+    """Explain a violation without timing. ``small`` has searched ``model``, which has timing, and found none."""
+    assert violation.trace is not None
+    n = violation.trace.model.parameters["n"]
+    untimed = "is violated if timeouts may expire at any time"
+    timed = small.confirmation(n, violation.property)
+    if timed is None or not _is_saved_by_timing(violation, timed):
+        return f"with n={n}, this {untimed}, and {_IGNORES_TIMING}"
+
+    timing = "with its durations" if has_durations(type(model)) else f"with {EARLY_TIMEOUTS}={shown_budget(model)}"
+    evidence = f"for n={n}, this holds{timed.qualifier} {timing}, but {untimed}"
+    return f"the algorithm relies on timing: {evidence}. {_IGNORES_TIMING.capitalize()}"
+
+
+def _is_saved_by_timing(violation: Verdict, timed: Verdict) -> bool:
+    """Return False if the property may hold with timing only because nothing happens, or the search ends at a bound."""
+    return not timed.vacuous and not (violation.beyond and timed.horizon)

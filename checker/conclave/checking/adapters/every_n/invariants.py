@@ -1,0 +1,113 @@
+"""Verdicts from proofs by induction for every number of nodes. A proof counts only after its validation."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
+from conclave.checking.adapters.every_n.failed_proofs import failed_test, with_diagnosis
+from conclave.checking.adapters.every_n.lemma_file import lemma_methods
+from conclave.checking.adapters.every_n.small_instances import SmallInstances
+from conclave.checking.adapters.every_n.termination import Answer
+from conclave.checking.verdicts.certificates import CertificateWriter
+from conclave.checking.verdicts.unknown import out_of_time, stop_with_remedy
+from conclave.language.properties import Property
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+
+if TYPE_CHECKING:
+    from conclave.engines.every_n.invariants.lemma_source import LemmaSource
+    from conclave.engines.every_n.invariants.proof import Proof, ProofGap
+
+
+class InvariantVerdicts:
+    """Decides invariants. Raises ``ModelMistake`` or ``UsageError`` at once if the rules cannot be translated."""
+
+    def __init__(self, request: Request, builder: VerdictBuilder, small: SmallInstances) -> None:
+        from conclave.engines.every_n.prover import InvariantProver
+
+        self.certificates: dict[str, CertificateWriter] = {}
+        self.gaps: dict[str, ProofGap] = {}
+        self._proofs: dict[str, Proof] = {}
+        self._prover = InvariantProver(request.model)
+        self._request = request
+        self._builder = builder
+        self._small = small
+
+    def decide(self, prop: Property, limit: Deadline) -> Answer:
+        from conclave.engines.every_n.invariants.proof import ProofGap
+        from conclave.engines.every_n.prover import LemmasNeeded
+
+        started = time.perf_counter()
+        try:
+            with deadline_scope(limit):
+                proof = self._prover.prove(prop.function, lambda: self._refutation(prop) is not None)
+        except OutOfTime:
+            if self._request.is_beside_explorer:
+                raise
+            return self._out_of_time(prop), []
+        except LemmasNeeded:
+            if (refutation := self._refutation(prop)) is None:
+                raise
+            return refutation, []
+        seconds = time.perf_counter() - started
+
+        if isinstance(proof, ProofGap):
+            self.gaps[prop.name] = proof
+            return self._builder.build(prop, Outcome.UNKNOWN, self._describe_gap(prop, proof), seconds=seconds), []
+        verdict, notes = self._validated(prop, proof)
+        return replace(verdict, seconds=seconds), notes
+
+    def guessed_methods(self, name: str) -> tuple[LemmaSource, Iterator[list[str]]]:
+        return lemma_methods(name, *self._prover.guessed_lemmas(self._proofs[name]))
+
+    def _refutation(self, prop: Property) -> Verdict | None:
+        if self._request.is_beside_explorer:
+            return None
+        return self._small.counterexamples([prop.name]).get(prop.name)
+
+    def _validated(self, prop: Property, proof: Proof) -> Answer:
+        from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
+
+        prover = self._prover
+        try:
+            validated = prover.validate(prop.function, proof)
+        except NotCovered as problem:
+            reason = f"the proof is not validated: {problem}"
+            return self._builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position), []
+        except TranslationMismatch as problem:
+            return self._builder.build(prop, Outcome.UNKNOWN, failed_test(problem), position=problem.position), []
+
+        notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
+        notes.append(f"for {prop.name}, {validated}")
+        self._proofs[prop.name] = proof
+        self.certificates[prop.name] = partial(prover.certificate, proof)
+        return self._builder.limited_by(prover.limits(prop.function)).build(prop, Outcome.HOLDS), notes
+
+    def _out_of_time(self, prop: Property) -> Verdict:
+        """Return "unknown" with a step that still lacks a lemma and, if the time suffices, with a state before it."""
+        deadline = self._request.deadline
+        gap = self._prover.first_gap(prop.function)
+        if gap is None:
+            return self._builder.unknown(prop, out_of_time(deadline))
+
+        search = f"the search for lemmas with which step {gap.step.name} preserves {_claim_of(prop, gap)}"
+        stop = stop_with_remedy(Cause.TIME, f"{OutOfTime.after(deadline)}, in {search}", "write a @lemma")
+        return with_diagnosis(self._request, self._builder.unknown(prop, stop), gap)
+
+    def _describe_gap(self, prop: Property, gap: ProofGap) -> str:
+        subject = _claim_of(prop, gap)
+        if gap.step.is_first:
+            return f"no proof found: an initial state may violate {subject}"
+        reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
+        if position := self._prover.inexact_position(gap):
+            reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
+        return reason
+
+
+def _claim_of(prop: Property, gap: ProofGap) -> str:
+    return f'the lemma "{gap.lemma.description}"' if gap.lemma.description else prop.name
