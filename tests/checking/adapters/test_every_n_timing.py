@@ -4,9 +4,12 @@ from itertools import product
 
 import pytest
 
-from conclave import Election, Map, Network, Param, check, receive, timeout, when
+from conclave import Election, Map, Model, Network, Param, check, receive, timeout, when
+from conclave.base.deadline import Cause
 from conclave.checking.adapters.every_n import small_instances
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.language.timeouts.budget import shown_budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 
 class Staggered(Election):
@@ -47,7 +50,15 @@ def test_timing_is_blamed_if_it_saves_the_property(gap: int, latency: int) -> No
 
 
 def test_timing_is_not_blamed_if_the_search_with_it_does_not_end(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(small_instances, "MAX_STATES", 50)
-    verdict = uniqueness(gap=60, latency=60)
+    search = small_instances.search_instance
+
+    def only_without_timing(request: Request, small: Model, names: list[str], looks_beyond: bool) -> list[Verdict]:
+        verdicts = search(request, small, names, looks_beyond)
+        if shown_budget(small) == "any":
+            return verdicts
+        return [verdict.as_unknown(Stop(Cause.MEMORY, "too many states")) for verdict in verdicts]
+
+    monkeypatch.setattr(small_instances, "search_instance", only_without_timing)
+    verdict = uniqueness(gap=2, latency=1)
     assert "is violated if timeouts may expire at any time" in verdict.reason
     assert "relies" not in verdict.reason
