@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from conclave.checking.adapters.explorer import dropping
+from conclave.checking.asking.log import recording
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search import exploration
 from conclave.semantics.results.verdict import Outcome, Run
@@ -139,7 +140,12 @@ def checked(body: str, name: str) -> Run:
 
 @pytest.mark.parametrize("case", ["endless stalls", middle("strong fairness"), middle("two handlers")])
 def test_a_loop_with_a_tick_may_be_unfair_to_a_message(case: str) -> None:
-    assert checked(NEEDS_FAIR_MESSAGES[case], "heard").verdict("heard").outcome is Outcome.HOLDS
+    with recording() as log:
+        assert checked(NEEDS_FAIR_MESSAGES[case], "heard").verdict("heard").outcome is Outcome.HOLDS
+    *_, full, reduced, again = (entry.answer for entry in log if entry.question == "as given")
+    assert full == "abandoned: ignored messages can be skipped"
+    assert reduced.startswith("abandoned: a run does not replay")
+    assert again.endswith("✓")
 
 
 @pytest.mark.middle

@@ -3,6 +3,15 @@
 The first question is the user's. Each further one revises the verdicts so far, and asks only about the properties that
 it can still change. It starts with the sizes that the first has found. ``conclave run --plan`` prints what was asked.
 
+The strongest question does not come first, though its *holds* would settle the others. It has ten times the states or
+no end at all, and most drafts have a bug that the user's question shows at once, with the simplest run.
+
+A search that turns out to be expensive may be abandoned for another way to the same answer (``asking/attempt.py``):
+
+* if compiling takes long, for the interpreter (``adapters/explorer/tiers.py``);
+* with durations, for a search that skips ignored messages (``adapters/explorer/dropping.py``);
+* with durations and a bound, for the copy with counters (``beyond/counted_first.py``).
+
 The modules of a question are imported when it is needed, since most checks need only the first.
 """
 
@@ -13,6 +22,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
@@ -52,33 +62,37 @@ class Question(NamedTuple):
     """An item of the plan.
 
     answer: returns the revised result.
-    start_ahead: starts work in the background, given the verdicts on all states, while those on runs are still open.
+    start_at_once: starts work in the background, beside the first question.
+    start_ahead: likewise, given its verdicts on all states, while those on runs are still open.
     """
 
     name: str
     applies: Callable[[Check], bool]
     answer: Callable[[Check], Run]
+    start_at_once: Callable[[Check], None] | None = None
     start_ahead: Callable[[Check, Run], None] | None = None
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
     weaker = WeakerQuestions(request, lambda smaller: run_check(smaller, engine))
-    with Background(request) as background, closing(weaker), reusing_systems():
+    has_second_core = request.may_fork and (request.threads or usable_cores()) > 1
+    with Background(has_second_core) as background, closing(weaker), reusing_systems():
         check = Check(request, engine, ask, background, weaker)
-        if _has_bounds_to_pass(check) and engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
-            with asking(_BEYOND):
-                revision.start_first_walks(request, background)
-
-        for question in PLAN:
-            if question.applies(check):
+        questions = [question for question in PLAN if question.applies(check)]
+        for question in questions:
+            if has_second_core and question.start_at_once is not None:
                 with asking(question.name):
-                    check.result = question.answer(check)
+                    question.start_at_once(check)
+
+        for question in questions:
+            with asking(question.name):
+                check.result = question.answer(check)
         return check.result
 
 
 def _start_ahead(check: Check, of_states: Run) -> None:
-    if not check.background.is_available or of_states.figures is None or not of_states.figures.complete:
+    if not check.background.is_available or not of_states.is_complete:
         return
     for question in PLAN:
         if question.start_ahead is not None and question.applies(check):
@@ -137,8 +151,13 @@ def _beyond_horizon(check: Check) -> Run:
     return revision.revise_beyond_horizon(check.request, check.result, check.background)
 
 
-def _start_beyond_horizon(check: Check, of_states: Run) -> None:
-    revision.start_counted_search(check.request, of_states, check.background)
+def _start_first_walks(check: Check) -> None:
+    if check.engine not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
+        revision.start_first_walks(check.request, check.background)
+
+
+def _start_walks_with_counters(check: Check, of_states: Run) -> None:
+    revision.start_walks_with_counters(check.request, of_states, check.background)
 
 
 def _has_timeouts(check: Check) -> bool:
@@ -171,7 +190,13 @@ def _starved_timeouts(check: Check) -> Run:
 def _competing_candidates(check: Check) -> Run:
     from conclave.checking.timing.rivals import check_with_rivals
 
-    return check_with_rivals(check.request, check.result, check.ask)
+    return check_with_rivals(check.request, check.result, check.ask, check.background)
+
+
+def _start_rivals(check: Check) -> None:
+    from conclave.checking.timing.rivals import start_rivals
+
+    start_rivals(check.request, check.ask, check.background)
 
 
 def _may_have_rivals(check: Check) -> bool:
@@ -184,21 +209,21 @@ def _may_weaken(check: Check) -> bool:
     return request.is_single and is_plain_search and Traits.of(request.model).has_editable_rules
 
 
-_BEYOND = "beyond the horizon"
-
 PLAN = (
-    # Do the properties hold in the model as it is bound? The default engine may answer by ``beyond/counted_first.py``.
+    # Do the properties hold in the model as it is bound?
     Question("as given", lambda _: True, _as_given),
     # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
     Question("second opinion", lambda check: check.engine != EXPLORER, _second_opinion),
     # Does a property that holds up to the horizon fail behind it?
-    Question(_BEYOND, _has_bounds_to_pass, _beyond_horizon, _start_beyond_horizon),
+    Question(
+        "beyond the horizon", _has_bounds_to_pass, _beyond_horizon, _start_first_walks, _start_walks_with_counters
+    ),
     # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?
-    Question("more early timeouts", _has_timeouts, _more_early_timeouts, _start_any_timing),
+    Question("more early timeouts", _has_timeouts, _more_early_timeouts, start_ahead=_start_any_timing),
     # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
     Question("starved timeouts", _has_timeouts, _starved_timeouts),
     # Do the invariants of a synchronous model hold if several nodes become candidates at once?
-    Question("competing candidates", _may_have_rivals, _competing_candidates),
+    Question("competing candidates", _may_have_rivals, _competing_candidates, start_at_once=_start_rivals),
     # If time or memory has run out, what is the answer with fewer nodes or faults?
     Question(WEAKER, _may_weaken, lambda check: check.weaker.added_to(check.result)),
 )

@@ -9,6 +9,7 @@ from functools import partial
 
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
@@ -56,7 +57,7 @@ def with_rivals(request: Request, result: Run) -> Run:
         return result
     from conclave.checking.timing.rivals import check_with_rivals
 
-    return call_on_large_stack(partial(check_with_rivals, request, result, dispatch))
+    return call_on_large_stack(partial(check_with_rivals, request, result, dispatch, Background()))
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:

@@ -25,7 +25,8 @@ def plan_table(entries: Sequence[Entry]) -> str:
 def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
     states = "" if entry.states is None else format_count(entry.states)
     mark = _BACKGROUND if entry.is_in_background else ""
-    return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, entry.answer, _variant(entry, first)
+    answer = entry.answer or "no answer"
+    return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, answer, _variant(entry, first)
 
 
 def _variant(entry: Entry, first: Entry) -> str:

@@ -45,7 +45,7 @@ def check(model: Model, patience: float, work_per_state: float = 1e-9, **options
     tables = []
     original = ExplorerEngine._check
 
-    def spy(engine: ExplorerEngine, request: Request, meter: Any, tabled: Any) -> Any:
+    def spy(engine: ExplorerEngine, request: Request, meter: Any = None, tabled: Any = None) -> Any:
         tables.append(tabled)
         return original(engine, request, meter, tabled)
 

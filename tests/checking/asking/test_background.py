@@ -8,17 +8,21 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from conclave import invariant
 from conclave.base.deadline import Deadline
 from conclave.checking.asking import background
 from conclave.checking.asking.log import recording
 from conclave.checking.beyond import compiled_runs, look
 from conclave.checking.run_engine import run_engine
+from conclave.checking.timing import rivals
+from conclave.models.raft import Raft
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 from tests.checking.beyond.elections import election_blanks, generated_election
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
 from tests.generation.drawing import strategy_of
 from tests.generation.examples import batches, map_examples
+from tests.random_cases import middle
 
 
 def draft(folder, body, **blanks):
@@ -65,9 +69,9 @@ def test_walks_that_have_found_nothing_are_not_repeated(tmp_path, monkeypatch):
 
 
 @batches(2, middle=12)
-def test_a_worker_searches_the_counted_copy_with_the_same_result(seeds):
+def test_walks_beside_the_temporal_properties_change_no_verdict(seeds):
     def compare(blanks):
-        model = generated_election(blanks, "int", "within(self.term[i] < 2)")(n=2)
+        model = generated_election(blanks, "Counter()", "")(n=2)
         expected = summary(model, [], may_fork=False)
         assert summary(model, [], may_fork=True) == expected
 
@@ -78,7 +82,34 @@ def test_the_counted_copy_is_not_searched_again(tmp_path):
     with recording() as log:
         _, notes = summary(draft(tmp_path, DUEL, appoints="True"), ["termination"], may_fork=True)
     assert any(note.startswith("termination: proved beyond the horizon") for note in notes)
-    assert [entry.is_in_background for entry in log if entry.question == "beyond the horizon"] == [True]
+    assert [entry.is_in_background for entry in log if entry.question == "beyond the horizon"] == [False]
+
+
+def test_no_walks_begin_if_the_counters_stay_close(tmp_path):
+    model = draft(tmp_path, DUEL.replace("within(", "# ("), term="Counter()", appoints="True")
+    with recording() as log:
+        summary(model, [], may_fork=True)
+    assert {entry.question for entry in log} == {"as given"}
+
+
+class Modest(Raft):
+    @invariant
+    def nobody_leads(self):
+        return not any(self.is_leader(i) for i in self.Node)
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("max_states", [10**6, middle(0)])
+@pytest.mark.parametrize(("quorum", "outcome"), [(1, Outcome.VIOLATED), middle(2, Outcome.HOLDS)])
+def test_rivals_in_the_background_count_although_another_invariant_fails(quorum, outcome, max_states, monkeypatch):
+    monkeypatch.setattr(rivals, "_MAX_STATES", max_states)
+    request = Request(Modest(n=3, quorum=quorum), properties=["uniqueness", "nobody leads"], threads=2, may_fork=True)
+    with recording() as log:
+        result = run_engine(request, "auto")
+    assert result.verdict("uniqueness").outcome is outcome
+    assert result.violated["nobody leads"].trace.model.parameters["early_timeouts"] == 0
+    searches = [entry for entry in log if (entry.question, entry.engine) == ("competing candidates", "explorer")]
+    assert [entry.is_in_background for entry in searches] == [True]
 
 
 def test_the_look_takes_its_own_walks_if_the_worker_is_killed(tmp_path, monkeypatch):
@@ -94,7 +125,7 @@ def test_a_worker_brings_back_what_it_has_found_within_the_time_limit(tmp_path, 
 
     monkeypatch.setattr(background, "_RETURN_SECONDS", None)
     request = Request(draft(tmp_path, DUEL), deadline=Deadline(0), threads=2, may_fork=True)
-    with background.Background(request) as jobs:
+    with background.Background(is_available=True) as jobs:
         jobs.start_search(request, ask)
         assert jobs.search(request, lambda *_: None).name == "0.0 s left"
 

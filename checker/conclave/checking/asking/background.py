@@ -2,6 +2,9 @@
 
 An answer is used only for the same question. If the plan asks another one, or the process fails, the work is done in
 this process. So no verdict depends on the background.
+
+A fork imports and copies for itself, so a job pays only if this process has as much else to do. That is why the counted
+copy is searched in the foreground. Threads would not help, since most of the work is Python.
 """
 
 from __future__ import annotations
@@ -14,16 +17,16 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar
 
-from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, OutOfTime, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.follow_up import GRACE_SECONDS, Ask
 from conclave.checking.asking.log import Entry, new_entry, record, recording
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
@@ -33,8 +36,8 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-_RETURN_SECONDS = 1.0
-"""A search ends at the time limit. Without this much more, the violations that it has found would not arrive."""
+_RETURN_SECONDS = GRACE_SECONDS
+"""A job ends at the time limit, or with a sample after it. Without this wait, its violations would not arrive."""
 
 
 class Key(NamedTuple):
@@ -63,7 +66,7 @@ class Process:
         from conclave.checking.serialization import to_bytes
 
         def serve(channel: Channel) -> None:
-            with recording() as entries:
+            with recording() as entries, reusing_systems():
                 for value in work():
                     channel.send((entries, to_bytes(value)))
                     entries.clear()
@@ -106,11 +109,10 @@ class Process:
 
 
 class Background:
-    """The jobs of one check, which end with a ``with`` block."""
+    """The jobs of one check, which end with a ``with`` block. By default, no job starts."""
 
-    def __init__(self, request: Request) -> None:
-        self.is_available = request.may_fork and (request.threads or usable_cores()) > 1
-        self._model = request.model
+    def __init__(self, is_available: bool = False) -> None:
+        self.is_available = is_available
         self._processes: dict[Key, Process] = {}
         self._searches: dict[Key, Request] = {}
 
@@ -127,7 +129,7 @@ class Background:
 
         if self.is_available and job.key not in self._processes:
             with suppress(OSError, OutOfTime):
-                process = Process(new_entry(job.key.engine, job.model), work, self._model)
+                process = Process(new_entry(job.key.engine, job.model), work, job.model)
                 self._processes[job.key] = process
                 process.worker.set_paused(False)
 
@@ -164,7 +166,7 @@ class Background:
             self.answer(job.key)
         with interruptible(Deadline(_RETURN_SECONDS)):
             found: Run | None = self.answer(job.key)
-        if found is None or (started.max_states != request.max_states and not found.is_complete):
+        if found is None:
             return job.work()
         names = {NO_MODEL_ERROR.name, *request.properties}
         return replace(found, verdicts=tuple(verdict for verdict in found.verdicts if verdict.property in names))
@@ -172,4 +174,6 @@ class Background:
 
 def _search_job(request: Request, ask: Ask) -> Job[Run]:
     sizes = frozenset(size_overrides(request.model).items())
-    return Job(key_of(EXPLORER, request.model, sizes), request.model, partial(ask, request, EXPLORER))
+    return Job(
+        key_of(EXPLORER, request.model, sizes, request.max_states), request.model, partial(ask, request, EXPLORER)
+    )

@@ -2,7 +2,7 @@
 
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -24,12 +24,13 @@ class Entry:
     sizes: dict[str, int]
     states: int | None = None
     seconds: float = 0.0
-    answer: str = "no answer"
+    answer: str = ""
     is_in_background: bool = False
 
 
 _LOG: ContextVar[list[Entry]] = ContextVar("log")
 _QUESTION = ContextVar("question", default="advice")
+_CURRENT = ContextVar[Entry | None]("current", default=None)
 
 
 @contextmanager
@@ -68,18 +69,30 @@ def logged(engine: str, model: Model) -> Iterator[Entry]:
     log = _LOG.get([])
     earlier = len(log)
     started = time.perf_counter()
+    token = _CURRENT.set(entry)
     try:
         yield entry
     finally:
+        _CURRENT.reset(token)
         within = sum(other.seconds for other in log[earlier:] if not other.is_in_background)
         entry.seconds = time.perf_counter() - started - within
 
 
+def note_abandoned(reason: str) -> None:
+    if entry := _CURRENT.get():
+        entry.answer = f"abandoned: {reason}"
+
+
 def call_engine(request: Request, engine: str) -> Run:
+    return logged_search(engine, engines()[engine].check, request)
+
+
+def logged_search(engine: str, search: Callable[[Request], Run], request: Request) -> Run:
     with logged(engine, request.model) as entry:
-        result = engines()[engine].check(request)
-    entry.states = None if result.figures is None else result.figures.states
-    entry.answer = _summary(result)
+        result = search(request)
+    if not entry.answer:  # else it was abandoned, and the result is that of a later entry
+        entry.states = None if result.figures is None else result.figures.states
+        entry.answer = _summary(result)
     return result
 
 

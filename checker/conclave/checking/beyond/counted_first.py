@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import asking
 from conclave.checking.timing.starvation import may_wait_for_counting
 from conclave.language.data.lifted_bounds import STRICT
@@ -32,31 +33,25 @@ bounded model. With much less, ``tests/durations/elections/prevote.py crashes=1`
 """
 
 
-class _Answered(BaseException):
-    """Ends the search of the bounded model."""
-
-    def __init__(self, result: Run) -> None:
-        self.result = result
-
-
-class _Unsuitable(BaseException):
-    """Ends the search of the copy."""
-
-
 class CountedFirst:
+    """``search`` is the explorer. The copy is searched within a progress report of the bounded model."""
+
     def __init__(self, request: Request, search: Callable[[Request], Run]) -> None:
         self._request = request
         self._search = search
+        self._bounded_search = Attempt()
+        self._counted_search = Attempt()
         self._is_tried = False
         self._has_all_states = False
         self._counted: Run | None = None
 
     def check(self) -> Run:
-        try:
+        with self._bounded_search:
             result = self._search(replace(self._request, on_progress=self._watch, on_partial_result=self._take_states))
-        except _Answered as answered:
-            return answered.result
-        return replace(result, counted=self._counted)
+            return replace(result, counted=self._counted)
+        assert self._counted is not None
+        model = _with_capacities_of(self._counted.model, self._request.model)
+        return replace(self._counted, model=model, sizes=(), counted=self._counted)
 
     def _watch(self, progress: Progress) -> None:
         if self._request.on_progress is not None:
@@ -73,42 +68,56 @@ class CountedFirst:
             self._request.on_partial_result(replace(result, counted=self._counted))
 
     def _try_copy(self) -> None:
-        from conclave.checking.beyond.counting import counted_copy
-        from conclave.checking.beyond.number_flow import largest_bound
-
         request = self._request
         if self._is_tried or request.deadline.remaining == 0:
             return
         self._is_tried = True
-        copy = counted_copy(request, Run(request.model, request.name, {}, ()), request.selection.names)
-        bound = largest_bound(request.model)
-        if copy is None or bound is None or not copy.blank.is_exact or may_wait_for_counting(request.model):
-            return
-        if copy.blank.ranges:  # one may be too small for the bound, which is an error of the bounded model alone
-            return
-        if NEGATIVE_INT_SIZE in size_overrides(request.model):
-            return
 
-        spread = bound + 1  # a message may name the term after the last
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
         question = replace(quiet, budget=Budget(has_many_states=True), asks_about_starvation=False)
-        with suppress(ModelMistake, _Unsuitable), asking("with counters"):
-            found = self._search(replace(question, model=resized(copy.with_spread(spread), {STRICT: 1})))
-            if _stands_for_model(found) and not (self._has_all_states and found.lacked_resources):
-                note = f"checked with {copy.blank.names} as a Counter, in place of its bound"
-                model = _with_capacities_of(found.model, request.model)
-                raise _Answered(replace(found, model=model, sizes=(), counted=found, notes=(*found.notes, note)))
-            if found.interrupted:
-                raise KeyboardInterrupt
-            if all(verdict.is_final and not verdict.horizon for verdict in found.verdicts):
-                self._counted = found
+        with suppress(ModelMistake), self._counted_search, asking("with counters"):
+            if covering := _covering_copy(request):
+                model, counters = covering
+                self._take_counted(self._search(replace(question, model=model)), counters)
+
+    def _take_counted(self, found: Run, counters: str) -> None:
+        loses_verdicts = self._has_all_states and found.lacked_resources
+        if _stands_for_model(found) and not loses_verdicts:
+            note = f"checked with {counters} as a Counter, in place of its bound"
+            self._counted = replace(found, notes=(*found.notes, note))
+            self._bounded_search.abandon("the copy with counters answers")
+        if found.interrupted:
+            raise KeyboardInterrupt
+        if all(verdict.is_final and not verdict.horizon for verdict in found.verdicts):
+            self._counted = found  # the look beyond the horizon need not search the copy again
 
     def _watch_copy(self, progress: Progress) -> None:
+        if progress.violated:
+            self._counted_search.abandon("a violation needs the bounded model")
         may_be_larger = self._has_all_states or progress.frontier > _GROWING_FRONTIER * progress.states
-        if progress.violated or (progress.is_at_horizon and may_be_larger):
-            raise _Unsuitable
+        if progress.is_at_horizon and may_be_larger:
+            self._counted_search.abandon("the counters drift apart")
         if self._request.on_progress is not None:
             self._request.on_progress(progress)
+
+
+def _covering_copy(request: Request) -> tuple[Model, str] | None:
+    """Return the counted copy and the names of its counters, if it has every run of the bounded model."""
+    from conclave.checking.beyond.counting import counted_copy
+    from conclave.checking.beyond.number_flow import largest_bound
+
+    model = request.model
+    copy = counted_copy(request, Run(model, request.name, {}, ()), request.selection.names)
+    bound = largest_bound(model)
+    if copy is None or bound is None or not copy.blank.is_exact or may_wait_for_counting(model):
+        return None
+    if copy.blank.ranges:  # one may be too small for the bound, which is an error of the bounded model alone
+        return None
+    if NEGATIVE_INT_SIZE in size_overrides(model):
+        return None
+
+    spread = bound + 1  # a message may name the term after the last
+    return resized(copy.with_spread(spread), {STRICT: 1}), copy.blank.names
 
 
 def _stands_for_model(found: Run) -> bool:

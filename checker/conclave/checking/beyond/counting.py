@@ -4,14 +4,13 @@ That copy has the loops in which terms grow forever as cycles of a finite graph,
 long as the terms stay close to each other. The bounds of the model say how close.
 """
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.base.version import version_key
-from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking, call_engine
 from conclave.checking.beyond.lifting import extensible_ranges, lift
@@ -100,23 +99,19 @@ class CountedCopy:
         is_needed = bool(_unknown(bounded, names))
         self._max_states = _state_limit(bounded, is_needed)
         self._widest = INITIAL_SIZE - 1 if bounded.is_unbounded else _largest_number(model, replaced)
-        self._spreads = list(_spreads(self._widest, _is_large(bounded), is_needed))
+        self._spreads = _spreads(self._widest, _is_large(bounded), is_needed)
         self.may_cover = is_exact and (self._known is not None or self._widest in self._spreads)
 
-    def start(self, request: Request, background: Background) -> None:
-        with suppress(ModelMistake):
-            background.start_search(self._question(request, self._spreads[0], self._names), check_with_sizing)
-
-    def check(self, request: Request, background: Background) -> Counted:
+    def check(self, request: Request) -> Counted:
         if self._known is not None:
             known = replace(self._known, verdicts=tuple(v for v in self._known.verdicts if v.property in self._names))
-            question = self._question(request, self._widest, self._names)
+            question = self._question(request, self._widest)
             return _with_results(self.blank, _without_needless_faults(question, known), is_widest=True)
 
         found = self.blank
         for spread in self._spreads:
             try:
-                run = self._explore(request, spread, background)
+                run = self._explore(request, spread)
             except GaveUp as problem:
                 return replace(found, is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
             if run is None:
@@ -133,21 +128,21 @@ class CountedCopy:
         sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
         return resized(self._model, sizes)
 
-    def _question(self, request: Request, spread: int, names: Collection[str]) -> Request:
+    def _question(self, request: Request, spread: int) -> Request:
         """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
-        question = follow_up(request, self.with_spread(spread), names, self._max_states)
+        question = follow_up(request, self.with_spread(spread), self._names, self._max_states)
         return replace(question, budget=Budget(has_many_states=True))
 
-    def _explore(self, request: Request, spread: int, background: Background) -> Run | None:
+    def _explore(self, request: Request, spread: int) -> Run | None:
         """Return None if the compiler refuses the copy."""
         try:
-            question = self._question(request, spread, self._names)
-            return _without_needless_faults(question, background.search(question, check_with_sizing))
+            question = self._question(request, spread)
+            return _without_needless_faults(question, check_with_sizing(question, EXPLORER))
         except ModelMistake:
             if {*self._names} <= {NO_MODEL_ERROR.name, *self._temporal}:
                 return None
         self._names = self._temporal  # an invariant may compare a term with a constant
-        return self._explore(request, spread, background)
+        return self._explore(request, spread)
 
 
 def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> CountedCopy | None:
@@ -189,12 +184,11 @@ def _largest_number(model: Model, ranges: Collection[str]) -> int:
     return int(max(declaration.resolve(model.parameters, model).most for declaration in declarations))
 
 
-def _spreads(widest: int, is_large: bool, is_needed: bool) -> Iterator[int]:
-    if is_large and widest > 1:
-        yield 1
-        if not is_needed:
-            return
-    yield widest
+def _spreads(widest: int, is_large: bool, is_needed: bool) -> list[int]:
+    """A narrow spread finds most loops, but only the widest covers the bounded model, and so decides an unknown."""
+    if not is_large or widest <= 1:
+        return [widest]
+    return [1, widest] if is_needed else [1]
 
 
 def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:

@@ -37,7 +37,6 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.widened_model import embed_state, has_within
@@ -93,7 +92,7 @@ def look_beyond(result: Run, sample: Sample, counted: Counted, background: Backg
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
     """Like ``look_beyond``, for verdicts that come from no plan, and so from no counted copy."""
     sample = Sample(tuple(names), {}, is_brief=not has_within(result.model))
-    revised = look_beyond(result, sample, Counted(), Background(Request(result.model)))
+    revised = look_beyond(result, sample, Counted(), Background())
     return without_unsupported_chances(revised, Counted())
 
 

@@ -38,42 +38,36 @@ def revise_beyond_horizon(
     names = _names_to_test(request, result)
     if not names or not may_look_beyond(request):
         return result
-    background = background or Background(replace(request, may_fork=False))
+    background = background or Background()
     marked = replace(result, looked_beyond=result.looked_beyond.union(names))
     return _without_refuted_certificates(result, _look_beyond(request, marked, names, background, is_brief))
 
 
 def start_first_walks(request: Request, background: Background) -> None:
-    """Take the walks beside the first question, on the guess that every property holds up to the horizon."""
-    if background.is_available and _expects_walks(request):
-        sample = Sample(_testable(request), {}, is_brief=not has_within(request.model))
-        background.start(Job(walks_key(request.model, sample), request.model, partial(_first_walks, request, sample)))
-
-
-def start_counted_search(request: Request, of_states: Run, background: Background) -> None:
-    """Search the counted copy while the temporal properties of the bounded model are being decided."""
-    temporal = [prop.name for prop, _ in request.selection.temporal]
-    names = _names_to_test(request, of_states)
-    # A violation mostly refutes the temporal properties, too.
-    if not names or not temporal or of_states.violated or of_states.counted is not None:
-        return
-    from conclave.checking.beyond.counting import counted_copy
-
-    if copy := counted_copy(request, of_states, [*names, *temporal]):
-        copy.start(request, background)
-
-
-def _expects_walks(request: Request) -> bool:
+    """Take the walks beside the first question, if the model is all but sure to reach a ``within``."""
     model = request.model
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
-        return False
-    if has_within(model):  # for LTL the counted copy comes first, and may leave nothing to sample
-        return all(is_ctl(formula) for _, formula in request.selection.temporal)
-    return bool(model.counting)
+        return
+    # For LTL the counted copy comes first, and may leave nothing to sample.
+    if has_within(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
+        _start_walks(request, background)
+
+
+def start_walks_with_counters(request: Request, of_states: Run, background: Background) -> None:
+    """Take the walks beside the temporal properties. Only the states tell whether counters reach their spread."""
+    is_at_spread = not has_within(request.model) and any(map(_ends_at_horizon, of_states.verdicts))
+    if is_at_spread and request.selection.temporal and not of_states.violated:
+        _start_walks(request, background)
+
+
+def _start_walks(request: Request, background: Background) -> None:
+    """Guess that every property will hold up to the horizon."""
+    sample = Sample(_testable(request), {}, is_brief=not has_within(request.model))
+    background.start(Job(walks_key(request.model, sample), request.model, partial(_first_walks, request, sample)))
 
 
 def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
-    """These walks are ahead of the compiler, so they must not execute a call that it may refuse."""
+    """These walks may be ahead of the compiler, so they must not execute a call that it may refuse."""
     from conclave.checking.beyond.look import report_on_walks
     from conclave.engines.liveness.resolve import resolve_atoms
     from conclave.semantics.compiler.checks import may_interpret_first
@@ -150,10 +144,9 @@ def _check_counted(request: Request, result: Run, names: list[str], background: 
         from conclave.checking.beyond.look import report_on_walks
 
         sample = _sample(request, result, names, copy.blank, is_covered=False)
-        background.start(
-            Job(walks_key(result.model, sample), result.model, partial(report_on_walks, result.model, sample))
-        )
-    return copy.check(request, background)
+        walks = partial(report_on_walks, result.model, sample)
+        background.start(Job(walks_key(result.model, sample), result.model, walks))
+    return copy.check(request)
 
 
 def _without_refuted_certificates(bounded: Run, result: Run) -> Run:

@@ -1,12 +1,13 @@
 """Checks safety, and in small models liveness, with more early timeouts than the one of an unstated budget.
 
 Any timing is tried first. If that has too many states, a bound is covered, and runs with more are sampled. Counts limit
-these searches, so without ``--seconds`` their results are the same on every machine.
+these searches, so without ``--seconds`` their results are the same on every machine, unless one ends just
+beyond its limit.
 """
 
 from collections.abc import Collection
-from contextlib import suppress
 from dataclasses import replace
+from enum import Enum, auto
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.numerals import plural
@@ -34,8 +35,25 @@ _SAMPLED = "runs with more early timeouts were sampled"
 _TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
 
 
+class _Finding(Enum):
+    """What a verdict says about the runs of its budget. More early timeouts only add runs."""
+
+    RUN = auto()
+    """A counterexample, a witness or a model error. It stands with any larger budget."""
+    NO_RUN = auto()
+    UNDECIDED = auto()
+
+
+def _finding(request: Request, verdict: Verdict) -> _Finding:
+    if verdict.outcome is Outcome.UNKNOWN:
+        return _Finding.UNDECIDED
+    without_run = Outcome.VIOLATED if verdict.property in _witnesses(request) else Outcome.HOLDS
+    return _Finding.NO_RUN if verdict.outcome is without_run else _Finding.RUN
+
+
 def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Background) -> None:
-    names = _holding_properties(request, of_states)
+    """Begin the first search ahead of its turn, on the guess that the temporal properties will hold."""
+    names = [verdict.property for verdict in of_states.verdicts if _needs_search(request, of_states, verdict)]
     if _has_few_states(of_states):
         names += [prop.name for prop, _ in request.selection.temporal]
     questions = further_questions(request.model, request.is_bounded)
@@ -59,30 +77,11 @@ def check_more_early_timeouts(
         return result, {}
 
     search = _Search(request, result, ask, background)
-    stop = None
     try:
         search.run()
     except GaveUp as problem:
-        reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(problem.cause)}"
-        stop = Stop(problem.cause, f"{reason}, or write early_timeouts=1")
-
-    verdicts = tuple(search.decided.get(verdict.property, verdict) for verdict in result.verdicts)
-    known = {verdict.property for verdict in verdicts}
-    errors = [verdict for name, verdict in search.decided.items() if name not in known and verdict.trace is not None]
-    result = replace(result, verdicts=(*errors, *verdicts), is_cut_short=result.is_cut_short or search.is_cut_short)
-    if search.largest is not None:
-        result = replace(result, unreached=search.largest.unreached)
-    if stop is not None:
-        result = withheld(result, stop, lambda verdict: verdict.property in search.open)
-        return replace(result, interrupted=result.interrupted or stop.cause is Cause.INTERRUPT), search.covered
-
-    for name in _witnesses(request).intersection(search.open):
-        result = _with_unknown_witness(result, name, search.covered[name])
-    if search.open and search.obstacle:
-        result = replace(result, notes=(*result.notes, search.obstacle))
-    if search.lacked_memory:
-        result = with_memory_note(result, request, "the search with more early timeouts")
-    return result, search.covered
+        return search.stopped_result(problem.cause), search.covered
+    return search.result(), search.covered
 
 
 def _with_unknown_witness(result: Run, name: str, budget: int) -> Run:
@@ -99,24 +98,27 @@ def _has_few_states(result: Run) -> bool:
     return result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES
 
 
-def _holding_properties(request: Request, result: Run) -> list[str]:
-    """Return those for which no run is known, though all were tried. A proof for every n is about any timing."""
-    names = {NO_MODEL_ERROR.name, *(prop.name for prop in request.selection.states)}
-    if _has_few_states(result):
-        names |= {prop.name for prop, _ in request.selection.temporal}
-    holding = (verdict for verdict in result.verdicts if _rules_out_runs(request, verdict))
-    return [v.property for v in holding if v.property in names and v.extent.method is not Method.EVERY_N]
+def _is_temporal(request: Request, name: str) -> bool:
+    return any(prop.name == name for prop, _ in request.selection.temporal)
 
 
-def _rules_out_runs(request: Request, verdict: Verdict) -> bool:
-    return verdict.outcome is (Outcome.VIOLATED if verdict.property in _witnesses(request) else Outcome.HOLDS)
+def _is_about_states(request: Request, name: str) -> bool:
+    return any(prop.name == name for prop in request.selection.states)
 
 
-def _undecided_properties(request: Request, result: Run) -> list[str]:
-    """Return the state properties that the engine could neither prove nor refute. A sample may still refute them."""
-    names = {prop.name for prop in request.selection.states}
-    unknown = (v for v in result.verdicts if v.cause in (Cause.INCONCLUSIVE, Cause.TIME, Cause.MEMORY))
-    return [v.property for v in unknown if v.property in names and v.engine != EVERY_N]
+def _needs_search(request: Request, first: Run, verdict: Verdict) -> bool:
+    """Return whether more early timeouts may overturn a verdict. A proof for every n is about any timing already."""
+    if _finding(request, verdict) is not _Finding.NO_RUN or verdict.extent.method is Method.EVERY_N:
+        return False
+    if _is_temporal(request, verdict.property):
+        return _has_few_states(first)
+    return verdict.property == NO_MODEL_ERROR.name or _is_about_states(request, verdict.property)
+
+
+def _needs_sample(request: Request, verdict: Verdict) -> bool:
+    """A sample may still refute a state property that the engine could not decide."""
+    is_undecided = verdict.cause in (Cause.INCONCLUSIVE, Cause.TIME, Cause.MEMORY)
+    return is_undecided and _is_about_states(request, verdict.property) and verdict.engine != EVERY_N
 
 
 def _may_fit(first: Run, budget: int) -> bool:
@@ -126,7 +128,7 @@ def _may_fit(first: Run, budget: int) -> bool:
 
 
 class _Search:
-    """The searches with larger budgets. ``open`` has the properties that hold so far, but not under any timing."""
+    """The searches with larger budgets. ``_open`` has the properties that hold so far, but not under any timing."""
 
     def __init__(self, request: Request, first: Run, ask: Ask, background: Background) -> None:
         self._request = request
@@ -134,14 +136,14 @@ class _Search:
         self._ask_engine = ask
         self._background = background
         self._sized = first.model
-        self.open = _holding_properties(request, first)
-        self.obstacle = _TOO_LARGE
+        self._open = [verdict.property for verdict in first.verdicts if _needs_search(request, first, verdict)]
+        self._obstacle = _TOO_LARGE
         """The note on why the open properties were only sampled."""
-        self.decided: dict[str, Verdict] = {}
-        self.covered = dict.fromkeys(self.open, FIRST_BUDGET)
-        self.is_cut_short = False
-        self.lacked_memory = False
-        self.largest: Run | None = None
+        self._decided: dict[str, Verdict] = {}
+        self.covered = dict.fromkeys(self._open, FIRST_BUDGET)
+        self._is_cut_short = first.is_cut_short
+        self._lacked_memory = False
+        self._largest: Run | None = None
         """The complete search with the most early timeouts."""
 
     def run(self) -> None:
@@ -153,19 +155,44 @@ class _Search:
         limited = as_search(self._request)
         try:
             for question in filter(self._is_worth_a_search, searches):
-                self._ask(question, self._request_for(question, limited, self.open))
+                self._ask(question, self._request_for(question, limited, self._open))
         except OutOfTime:  # the verdicts then name a smaller bound
-            self.is_cut_short = True
+            self._is_cut_short = True
 
-        temporal = {prop.name for prop, _ in self._request.selection.temporal}
-        self.open = [name for name in self.open if name not in temporal]
-        if names := [*self.open, *_undecided_properties(self._request, self._first)]:
+        self._open = [name for name in self._open if not _is_temporal(self._request, name)]
+        undecided = [verdict.property for verdict in self._first.verdicts if _needs_sample(self._request, verdict)]
+        if names := [*self._open, *undecided]:
             self._ask(sample, as_sample(self._request_for(sample, self._request, names)))
+
+    def result(self) -> Run:
+        result = self._revised()
+        for name in _witnesses(self._request).intersection(self._open):
+            result = _with_unknown_witness(result, name, self.covered[name])
+        if self._open and self._obstacle:
+            result = replace(result, notes=(*result.notes, self._obstacle))
+        if self._lacked_memory:
+            result = with_memory_note(result, self._request, "the search with more early timeouts")
+        return result
+
+    def stopped_result(self, cause: Cause) -> Run:
+        reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(cause)}"
+        stop = Stop(cause, f"{reason}, or write early_timeouts=1")
+        result = withheld(self._revised(), stop, lambda verdict: verdict.property in self._open)
+        return replace(result, interrupted=result.interrupted or cause is Cause.INTERRUPT)
+
+    def _revised(self) -> Run:
+        first = self._first
+        verdicts = [self._decided.get(verdict.property, verdict) for verdict in first.verdicts]
+        # A model error is reported even if it was not asked for.
+        asked = {verdict.property for verdict in verdicts}
+        errors = [v for v in self._decided.values() if v.property not in asked and v.trace is not None]
+        unreached = first.unreached if self._largest is None else self._largest.unreached
+        return replace(first, verdicts=(*errors, *verdicts), unreached=unreached, is_cut_short=self._is_cut_short)
 
     def _is_worth_a_search(self, question: TimingQuestion) -> bool:
         """An unlimited budget needs no counter, so it often has no more states than the smallest bound."""
         budget = FIRST_BUDGET + 1 if question.budget == UNLIMITED else question.budget
-        return _may_fit(self._first, budget) and any(self.covered[name] == FIRST_BUDGET for name in self.open)
+        return _may_fit(self._first, budget) and any(self.covered[name] == FIRST_BUDGET for name in self._open)
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_sizes_of(self._sized, question.model), names, _MAX_STATES)
@@ -187,13 +214,13 @@ class _Search:
         deadline.check_time()
         with time_limit(deadline):
             found = self._answer(question, request)
-        self.is_cut_short |= found.lacked_resources
-        self.lacked_memory |= ran_out_of_memory(found)
-        if self.largest is None and found.figures is not None and found.figures.complete:
-            self.largest = found
+        self._is_cut_short |= found.lacked_resources
+        self._lacked_memory |= ran_out_of_memory(found)
+        if self._largest is None and found.figures is not None and found.figures.complete:
+            self._largest = found
         for verdict in found.verdicts:
             self._take(verdict, question.budget)
-        if self.open and deadline.remaining == 0:
+        if self._open and deadline.remaining == 0:
             raise OutOfTime.after(deadline)
         if found.interrupted and deadline.remaining != 0:
             raise Interrupted("interrupted")
@@ -203,16 +230,15 @@ class _Search:
         if verdict.overflow is not None:
             # Without a bound, the links of a model may fill faster than they empty. That is no error of the algorithm.
             if not verdict.overflow.size.is_open:
-                self.obstacle = f"{_SAMPLED}, since in some of them {verdict.reason}"
+                self._obstacle = f"{_SAMPLED}, since in some of them {verdict.reason}"
             return
         if verdict.outcome is Outcome.MODEL_ERROR:
-            self.obstacle = ""
+            self._obstacle = ""
 
-        is_covered = name in self.open and _rules_out_runs(self._request, verdict)
-        has_run = verdict.outcome is not Outcome.UNKNOWN and not _rules_out_runs(self._request, verdict)
-        if has_run or is_covered:
-            self.decided[name] = verdict
-            self.covered[name] = budget
-        if has_run or (is_covered and budget == UNLIMITED):
-            with suppress(ValueError):  # a model error is reported even if it was not asked for
-                self.open.remove(name)
+        finding = _finding(self._request, verdict)
+        if finding is _Finding.UNDECIDED or (finding is _Finding.NO_RUN and name not in self._open):
+            return
+        self._decided[name] = verdict
+        self.covered[name] = budget
+        if name in self._open and (finding is _Finding.RUN or budget == UNLIMITED):
+            self._open.remove(name)

@@ -5,41 +5,52 @@ A violation replaces the verdict. A *holds* keeps its scope and its states, and 
 
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.errors import UsageError
+from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
 from conclave.checking.verdicts.unknown import remedy_for
+from conclave.language.data.sizes import open_sizes
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
-"""Under a second, which a synchronous model with many nodes loses in every check, as in ``benchmarks.default``."""
+"""With more, a model with many nodes loses more time in every check: see Paxos in ``python -m benchmarks --brief``.
+
+The search is not skipped if it cannot end, since its first levels have violations that are too rare for the sample.
+"""
 
 
-def check_with_rivals(request: Request, result: Run, ask: Ask) -> Run:
+def start_rivals(request: Request, ask: Ask, background: Background) -> None:
+    """Search beside the first question. Only open sizes would have to wait for its answer."""
+    rivals = _with_rivals(request.model)
+    if rivals is not None and not open_sizes(rivals):
+        background.start_search(follow_up(request, rivals, _invariants(request), _MAX_STATES), partial(_search, ask))
+
+
+def check_with_rivals(request: Request, result: Run, ask: Ask, background: Background) -> Run:
     model = request.model
-    invariants = {prop.name for prop in request.selection.states if prop.scope is Scope.ALWAYS and not prop.is_witness}
-    invariants.add(NO_MODEL_ERROR.name)
-    names = [verdict.property for verdict in result.verdicts if verdict.is_proof and verdict.property in invariants]
-    if not names:
-        return result
-    try:
-        rivals = type(model)(**{**model.parameters, **rival_timing(model)})
-    except UsageError:  # a subclass rules these values out
+    rivals = _with_rivals(model)
+    names = [v.property for v in result.verdicts if v.is_proof and v.property in _invariants(request)]
+    if not names or rivals is None:
         return result
 
     competing = f"competing candidates ({_timing(rivals)})"
     question = follow_up(request, with_sizes_of(result.model, rivals), names, _MAX_STATES)
+    question = replace(question, on_progress=request.on_progress, budget=request.budget)
     try:
         if result.interrupted:
             raise Interrupted("interrupted")
-        found = _search(replace(question, on_progress=request.on_progress, budget=request.budget), ask)
+        found = background.search(question, partial(_search, ask))
+        if found.figures is not None:  # in the background, a violation of another invariant may have ended the work
+            found = _sample_unless_decided(question, found, ask)
     except GaveUp as problem:
         reason = f"{competing} were not tried; {remedy_for(problem.cause)}, or write {_timing(model)}"
         result = replace(result, interrupted=isinstance(problem, Interrupted))
@@ -61,14 +72,31 @@ def check_with_rivals(request: Request, result: Run, ask: Ask) -> Run:
     return replace(result, verdicts=tuple(verdicts.values()), notes=(*result.notes, note), is_cut_short=is_cut_short)
 
 
-def _search(request: Request, ask: Ask) -> Run:
+def _with_rivals(model: Model) -> Model | None:
+    with suppress(UsageError):  # a subclass may rule these values out
+        return type(model)(**{**model.parameters, **rival_timing(model)})
+    return None
+
+
+def _invariants(request: Request) -> list[str]:
+    always = (prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and not prop.is_witness)
+    return [NO_MODEL_ERROR.name, *(prop.name for prop in always)]
+
+
+def _search(ask: Ask, request: Request, engine: str) -> Run:
     """Explore, and sample if that does not end. Raise ``GaveUp`` if not even the sample is taken."""
-    with suppress(OutOfTime):
-        found = _ask_in_time(as_search(request), EXPLORER, ask)
-        if found.holds or _failures(found):
-            return found
-        request = replace(request, model=with_sizes_of(found.model, request.model))
-    return _ask_in_time(as_sample(request), SIMULATE, ask)
+    try:
+        explored = _ask_in_time(as_search(request), engine, ask)
+    except OutOfTime:
+        return _ask_in_time(as_sample(request), SIMULATE, ask)
+    return _sample_unless_decided(request, explored, ask)
+
+
+def _sample_unless_decided(request: Request, explored: Run, ask: Ask) -> Run:
+    if explored.holds or _failures(explored):
+        return explored
+    sized = replace(request, model=with_sizes_of(explored.model, request.model))
+    return _ask_in_time(as_sample(sized), SIMULATE, ask)
 
 
 def _ask_in_time(request: Request, engine: str, ask: Ask) -> Run:

@@ -83,7 +83,7 @@ class Request:
     tries_rivals: bool = True
     """Whether the default engine adds competing candidates to a synchronous model. A suite states its timing."""
     may_drop_messages: bool = False
-    """Whether a long search of the explorer may leave out obsolete messages, and so count fewer states."""
+    """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     has_passed_plain_run: bool = False
@@ -105,7 +105,7 @@ class Request:
     is_single: bool = False
     """Whether the user has asked for this check alone. No suite or table then compares its states with others."""
     is_interactive: bool = False
-    """Whether somebody waits at a terminal, and wants to mend a violation rather than wait for the other verdicts."""
+    """Whether the output is text, not JSON. Its reader would rather fix a violation than wait for other verdicts."""
     may_fork: bool = False
     """Whether other processes may answer later questions of the plan ahead of their turn."""
 

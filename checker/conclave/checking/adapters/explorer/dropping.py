@@ -1,13 +1,15 @@
 """Starts a long search again without the messages that are ignored; see ``engines/confluence/ignored_messages.py``."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import interruptible
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.bdd.engine import has_bdd_library
 from conclave.checking.adapters.explorer.tiers import reporting_once
+from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.checking.verdicts.states import violation_verdict
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import all_unknown
@@ -45,26 +47,23 @@ _MIN_SHARE = 0.2
 """If fewer of the sampled states hold such a message, a new search would cost more than it saves."""
 
 
-class _Restart(BaseException):
-    """Ends the search of all states."""
-
-
 class DroppingCheck:
     """``check`` is the explorer. It takes a request, a ``system`` or None, and ``on_slice``."""
 
     def __init__(self, request: Request, check: Callable[..., Run]) -> None:
         self._request = reporting_once(request)
         self._check = check
+        self._full_search = Attempt()
         self._has_tried = False
         self._reduced: TransitionSystem | None = None
         self._shortest: dict[str, Verdict] = {}
         """The violations that the search of all states has found."""
 
     def run(self, system: TransitionSystem | None) -> Run:
-        with suppress(_Restart):
+        with self._full_search:
             return self._check(self._request, system=system, on_slice=self._restart_if_long)
 
-        result = self._check_reduced()
+        result = logged_search(EXPLORER, self._check_reduced, self._request)
         return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
 
     def _restart_if_long(self, exploration: Exploration) -> None:
@@ -83,11 +82,10 @@ class DroppingCheck:
         for k, prop in enumerate(exploration.properties):
             if search.first_violation[k] >= 0:
                 self._shortest[prop.name] = violation_verdict(exploration, k)
-        raise _Restart
+        self._full_search.abandon("ignored messages can be skipped")
 
-    def _check_reduced(self) -> Run:
+    def _check_reduced(self, request: Request) -> Run:
         assert self._reduced is not None
-        request = self._request
         try:
             return self._check(request, system=self._reduced)
         except FullLink as error:  # the caller asks again with longer links
@@ -97,9 +95,13 @@ class DroppingCheck:
             )
             unknown = all_unknown(request, EXPLORER, STOPPED_AT_ERROR)
             return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
-        except (NoConcreteRun, ReplayError):  # a run lies beyond the horizon, a loop is unfair, or the graph is no help
-            pass
-        return self._check(request, system=replace(self._reduced, ignored=()))
+        except NoConcreteRun:  # a run lies beyond the horizon, or the graph is no help
+            note_abandoned("the answer needs the skipped messages")
+        except ReplayError as error:
+            # This need not be a bug: a loop may be unfair to a message that the reduced system does not have. If it
+            # is a bug of the compiler, the full search meets it too, and reports it.
+            note_abandoned(f"a run does not replay ({str(error).splitlines()[0]})")
+        return logged_search(EXPLORER, partial(self._check, system=replace(self._reduced, ignored=())), request)
 
 
 def reduced_system(exploration: Exploration) -> TransitionSystem | None:
@@ -125,10 +127,9 @@ def reduced_system(exploration: Exploration) -> TransitionSystem | None:
         return None
 
     reduced = replace(system, ignored=links)
-    pays_off = request.budget.drops_messages or _share_with_ignored(exploration, reduced) >= threshold(
-        _MIN_SHARE, low=0
-    )
-    return reduced if pays_off else None
+    if request.budget.drops_messages:  # an earlier search has taken the sample, and this one has too few states yet
+        return reduced
+    return reduced if _share_with_ignored(exploration, reduced) >= threshold(_MIN_SHARE, low=0) else None
 
 
 def _preserves_all(request: Request, system: TransitionSystem) -> bool:

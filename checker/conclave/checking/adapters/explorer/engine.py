@@ -107,21 +107,21 @@ class ExplorerEngine(Engine):
         is_in_memory = not (request.option(DISK) or request.option(CHECKPOINT) or request.option(CLUSTER))
         if is_in_memory and Traits.of(request.model).has_compiled_steps:
             return check_in_tiers(request, self._check)
-        return self._check(request, None, None)
+        return self._check(request)
 
     def check_compiled(self, request: Request, system: TransitionSystem | None) -> Run:
         """Like ``check``, with the result of ``compile_for_search`` for the request's state properties, if known."""
         if _may_drop_messages(request):
             from conclave.checking.adapters.explorer.dropping import DroppingCheck
 
-            return DroppingCheck(request, partial(self._check, meter=None, tabled=None)).run(system)
-        return self.check(request) if system is None else self._check(request, None, None, system)
+            return DroppingCheck(request, self._check).run(system)
+        return self.check(request) if system is None else self._check(request, system=system)
 
     def _check(
         self,
         request: Request,
-        meter: Meter | None,
-        tabled: TabledSystem | None,
+        meter: Meter | None = None,
+        tabled: TabledSystem | None = None,
         system: TransitionSystem | None = None,
         on_slice: Callable[[Exploration], None] | None = None,
     ) -> Run:

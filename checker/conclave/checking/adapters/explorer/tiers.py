@@ -11,12 +11,15 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
+from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 
 if TYPE_CHECKING:
@@ -25,7 +28,8 @@ if TYPE_CHECKING:
 PATIENCE = 9 * WORK_PER_SECOND // 2
 """The interpreter takes turns once the compiler is expected to do this much work, in all searches of one check.
 
-Raft with seven nodes and ZooKeeper with five stay below this limit.
+With less, it takes turns in vain at Raft with seven nodes and ZooKeeper with five, which
+``tests/checking/adapters/test_tiers.py`` notices. With more, a tiny model with wide types waits for the compiler.
 """
 _USER_SHARE = 0.5
 """The share of ``PATIENCE`` for a user's model, which may well be tiny."""
@@ -35,37 +39,33 @@ _REVIEW_SHARE = 0.03
 WORK_PER_STATE = 45
 """The compiler does this much while the interpreter finds a state. A turn lasts while interpreting seems faster."""
 MAX_INTERPRETED_STATES = 50_000
+"""This caps what a model loses if it is both large and slow to compile."""
 
 
-class _Tabled(BaseException):
-    """Ends the compilation: the interpreter has found all states."""
-
-    def __init__(self, native: TabledSystem) -> None:
-        self.native = native
-
-
-def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, TabledSystem | None], Run]) -> Run:
-    """Call ``check`` with a meter for the compiler, and again with the interpreter's table if that is ready first."""
-    budget = request.budget
-    if budget.has_many_states:
-        return check(request, None, None)
+def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
+    """Call ``check`` with a ``meter`` for the compiler, and again with ``tabled`` if the interpreter is ready first."""
+    if request.budget.has_many_states:
+        return check(request)
 
     request = reporting_once(request)
-    meter = _Turns(request).meter
+    turns = _Turns(request)
     try:
-        return check(request, meter, None)
-    except _Tabled as tabled:
-        native = tabled.native
+        with turns.compilation:
+            return check(request, meter=turns.meter)
     finally:
-        budget.compiled = meter.work
-        meter.on_limit = bool  # the system outlives this check
+        request.budget.compiled = turns.meter.work
+        turns.meter.on_limit = lambda: None  # the system outlives this check, and may compile further predicates
 
     from conclave.engines.search.tabled import NeedsCompiler
 
-    try:
-        return check(request, None, native)
-    except NeedsCompiler:  # for a predicate of a temporal property
-        return check(request, None, None)
+    def check_table(request: Request) -> Run:
+        try:
+            return check(request, tabled=turns.tabled)
+        except NeedsCompiler:
+            note_abandoned("a temporal property needs the compiler")
+        return logged_search(EXPLORER, check, request)
+
+    return logged_search("interpreter", check_table, request)
 
 
 class _Turns:
@@ -76,10 +76,12 @@ class _Turns:
         self._process = os.getpid()
         self._patience = PATIENCE * (_USER_SHARE if is_user_class(type(request.model)) else 1)
         self._tabulation: Tabulation | None = None
+        self.tabled: TabledSystem | None = None
+        self.compilation = Attempt()
         self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.budget.compiled)
 
     def _review(self) -> None:
-        """Raise ``_Tabled``, or return to let the compiler go on."""
+        """Abandon the compilation, or return to let the compiler go on."""
         if os.getpid() != self._process:  # another engine has inherited the system, and compiles a predicate
             return
         meter = self.meter
@@ -106,15 +108,15 @@ class _Turns:
         try:
             with without_deadlines(), deadline_scope(request.deadline):  # the compiler's limits do not apply
                 self._tabulation = self._tabulation or Tabulation(model, properties)
-                native = self._tabulation.advance(max_states)
+                self.tabled = self._tabulation.advance(max_states)
         except TooMuchWork:
             request.budget.has_many_states = True
             return False
         except NeedsCompiler:
             return False
 
-        if native is not None:
-            raise _Tabled(native)
+        if self.tabled is not None:
+            self.compilation.abandon("the interpreter is faster")
         request.budget.expected_states = max(request.budget.expected_states, self._tabulation.table.forecast)
         return True
 

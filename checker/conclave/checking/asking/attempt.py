@@ -1,0 +1,31 @@
+"""Abandons a search from within, once it has shown that another way to the same answer is cheaper.
+
+The plan cannot choose that way beforehand: only the search tells how large a model is, and each alternative would cost
+a small model more than its whole check. ``plan.py`` lists the alternatives.
+
+The decision falls in a callback, deep in the compiler or between two slices of a search. An exception carries it out,
+so that the layers in between need no result for "abandoned".
+"""
+
+from typing import NoReturn, Self
+
+from conclave.checking.asking.log import note_abandoned
+
+
+class _Abandoned(BaseException):
+    """No ``Exception``, which the layers in between would report as an error of the model."""
+
+
+class Attempt:
+    """A ``with`` block that ``abandon`` leaves. Attempts may be nested."""
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: object, problem: BaseException | None, traceback: object) -> bool:
+        return isinstance(problem, _Abandoned) and problem.args[0] is self
+
+    def abandon(self, reason: str) -> NoReturn:
+        """``--plan`` shows the reason as the answer of the search that is under way."""
+        note_abandoned(reason)
+        raise _Abandoned(self)
