@@ -2,18 +2,24 @@
 
 import json
 from collections import Counter
+from dataclasses import replace
 from random import Random
 
 import pytest
 
+from conclave.base.deadline import Cause
+from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
 from conclave.checking.beyond import compiled_runs, counted_first, look
 from conclave.checking.run_engine import dispatch, run_engine
+from conclave.checking.timing import more_early_timeouts
 from conclave.command.main import main
+from conclave.language.params import UNLIMITED
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Stop, withheld
 from tests.checking.beyond.elections import SOURCE, election_blanks
 from tests.language.own_names import define
 
@@ -105,6 +111,28 @@ def test_a_loop_of_the_counted_copy_is_passed_on_and_confirmed(monkeypatch):
         result = run_engine(Request(model, properties=["termination"], threads=1, is_single=True), "auto")
     assert result.violated["termination"].beyond
     assert [entry.question for entry in log if entry.engine == "explorer"] == ["as given", "with counters"]
+
+
+@pytest.mark.parametrize(
+    ("states", "fitting", "expected"),
+    [(10_000, 3, [3]), (10_000, 2, [3, 2]), (70_000, 1, [2]), (70_000, 2, [2, 3]), (70_000, 3, [2, 3])],
+)
+def test_the_largest_budget_that_fits_is_covered_with_few_searches(states, fitting, expected):
+    source = BEATS.replace("(after={period})", "").replace("self.net.send(0, 1, True)", "pass")
+    request = Request(define(source)["Beats"]())
+    first = dispatch(request, "explorer")
+    first = replace(first, figures=replace(first.figures, states=states))
+    searched = []
+
+    def ask(question, engine):
+        budget = question.model.parameters["early_timeouts"]
+        if engine == "explorer":
+            searched.append(budget)
+        return withheld(first, Stop(Cause.INCONCLUSIVE, ""), lambda _: budget == UNLIMITED or budget > fitting)
+
+    _, covered = more_early_timeouts.check_more_early_timeouts(request, first, ask, Background())
+    assert searched == [UNLIMITED, *expected]
+    assert {*covered.values()} == {fitting}
 
 
 CLIMBS = """

@@ -73,7 +73,8 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
         for now, message in _timed_messages(with_large_sizes(model), ticks=2 * stall):
             link = times[message.network, message.source, message.target]
             link.append(now)
-            waiting = sum(now - sent <= stall for sent in link)
+            # A fault adds a request for votes at least. Without room for it, ``raft-timed`` is searched twice.
+            waiting = 1 + sum(now - sent <= stall for sent in link)
             backlog[message.network] = max(backlog.get(message.network, 0), min(waiting, _MAX_SIZE))
     return backlog
 

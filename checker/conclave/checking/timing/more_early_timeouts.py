@@ -5,7 +5,7 @@ these searches, so without ``--seconds`` their results are the same on every mac
 beyond its limit.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from enum import Enum, auto
 
@@ -29,6 +29,10 @@ _MAX_STATES = 1_000_000
 """A second or two, which a model with too many states loses. The tutorial's vote with a crash needs a third of it."""
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
+_USUAL_GROWTH = 25
+"""From one early timeout to three. This only orders the searches. With much less, ``randomized-tolerant crashes=1``
+makes one more in vain; with much more, small models are searched with two although three would fit.
+"""
 _FEW_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
 _SAMPLED = "runs with more early timeouts were sampled"
@@ -143,8 +147,8 @@ class _Search:
         self.covered = dict.fromkeys(self._open, FIRST_BUDGET)
         self._is_cut_short = first.is_cut_short
         self._lacked_memory = False
-        self._largest: Run | None = None
-        """The complete search with the most early timeouts."""
+        self._complete: dict[int, Run] = {FIRST_BUDGET: first}
+        """The searches that have ended, by their budgets."""
 
     def run(self) -> None:
         """Raise ``GaveUp`` if not even the sample is taken."""
@@ -154,7 +158,7 @@ class _Search:
         *searches, sample = further_questions(self._request.model)
         limited = as_search(self._request)
         try:
-            for question in filter(self._is_worth_a_search, searches):
+            for question in self._worthwhile(*searches):
                 self._ask(question, self._request_for(question, limited, self._open))
         except OutOfTime:  # the verdicts then name a smaller bound
             self._is_cut_short = True
@@ -186,13 +190,28 @@ class _Search:
         # A model error is reported even if it was not asked for.
         asked = {verdict.property for verdict in verdicts}
         errors = [v for v in self._decided.values() if v.property not in asked and v.trace is not None]
-        unreached = first.unreached if self._largest is None else self._largest.unreached
+        unreached = self._complete.get(UNLIMITED, self._complete[max(self._complete)]).unreached
         return replace(first, verdicts=(*errors, *verdicts), unreached=unreached, is_cut_short=self._is_cut_short)
 
-    def _is_worth_a_search(self, question: TimingQuestion) -> bool:
-        """An unlimited budget needs no counter, so it often has no more states than the smallest bound."""
-        budget = FIRST_BUDGET + 1 if question.budget == UNLIMITED else question.budget
-        return _may_fit(self._first, budget) and any(self.covered[name] == FIRST_BUDGET for name in self._open)
+    def _worthwhile(
+        self, unlimited: TimingQuestion, three: TimingQuestion, two: TimingQuestion
+    ) -> Iterator[TimingQuestion]:
+        """Yield each search that may cover more than those before it have."""
+        if not self._open or not _may_fit(self._first, two.budget):
+            return
+        yield unlimited  # it needs no counter, and so often has no more states than the smallest bound
+
+        figures = self._first.figures
+        expects_three = figures is None or _USUAL_GROWTH * figures.states <= _MAX_STATES
+        if expects_three and self._is_any_open_at(FIRST_BUDGET):
+            yield three
+        if self._is_any_open_at(FIRST_BUDGET):
+            yield two
+        if not expects_three and self._is_any_open_at(two.budget) and _may_fit(self._first, three.budget):
+            yield three
+
+    def _is_any_open_at(self, budget: int) -> bool:
+        return any(self.covered[name] == budget for name in self._open)
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_sizes_of(self._sized, question.model), names, _MAX_STATES)
@@ -216,8 +235,8 @@ class _Search:
             found = self._answer(question, request)
         self._is_cut_short |= found.lacked_resources
         self._lacked_memory |= ran_out_of_memory(found)
-        if self._largest is None and found.figures is not None and found.figures.complete:
-            self._largest = found
+        if found.is_complete:
+            self._complete[question.budget] = found
         for verdict in found.verdicts:
             self._take(verdict, question.budget)
         if self._open and deadline.remaining == 0:

@@ -40,7 +40,8 @@ _LONG_SEARCH = 12_000_000
 code, and name a horizon that they may not reach. If it is higher, ``benchmarks.commands five-nodes`` slows down."""
 
 _MANY_LINKS = 7
-"""With three nodes, too few idle messages wait at once: the slower steps cost more than the saved states."""
+"""With fewer links, as three nodes have, idle messages stay. Skipping them as well saves a quarter of the states of
+``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
 
 _SAMPLE = 50
 _MIN_SHARE = 0.2
