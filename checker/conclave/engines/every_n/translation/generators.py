@@ -1,4 +1,8 @@
-"""Expands a generator into cases, each of which stands for all elements of some collections."""
+"""Expands a generator into cases, each of which stands for all elements of some collections.
+
+A clause over known values is unrolled. One over a collection of unknown size is evaluated once, for an arbitrary
+element, and ``Source.at`` gives the result for any other element by substitution. Start with ``cases_of_reduction``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Values of expressions other than terms: places in the state, collections and callables."""
+"""Values of expressions other than terms: places in the state, collections and callables.
+
+A collection of unknown size is a membership test. An order is recorded only if it is Python's for every n, and an
+operation that depends on an unknown order raises ``Untranslatable``.
+"""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
