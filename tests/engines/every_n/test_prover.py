@@ -244,8 +244,7 @@ def test_no_lemmas_are_inferred_for_existential_properties() -> None:
 
 
 def test_a_map_is_no_set() -> None:
-    with pytest.raises(ModelMistake, match=r"len\(self.flags\[i\]\) cannot be translated"):
-        proved(small.MapIsNoSet())
+    assert not proved(small.MapIsNoSet())
 
 
 def test_a_loop_that_gives_a_name_a_value_of_another_type_is_refused() -> None:
