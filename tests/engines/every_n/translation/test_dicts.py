@@ -91,6 +91,11 @@ STATEMENTS = (
     "votes = {c: sum(self.rank[j] == c for j in self.Node) for c in self.Node}; when(votes[i] > 1)",
     "when(guess == max((v.voter for v in self.board if v.rank == i), default=0))",
     "when(guess == min({self.rank[j] + j + 1 for j in live}, default=0))",
+    "backers = {c: {j for j in live if self.rank[j] == c} for c in self.Node}; when(len(backers[i]) > 1)",
+    "backers = dict(self.peers); self.peers[0].clear(); when(any(guess in backers[j] for j in backers[i]))",
+    "when(any(i in backers and c == guess for c, backers in self.peers.items()))",
+    "backers = {c: {j for j in self.Node if c in self.peers[j]} for c in self.Node}; self.peers = backers",
+    "for c, backers in self.peers.items(): self.on[c] = i in backers",
 )
 CODE = [
     *(f"d = {made}; when({use})" for made, use in product(DICTS, LOOKUPS + TRAVERSALS)),
@@ -134,6 +139,7 @@ def test_the_formulas_have_the_steps_of_python_and_no_others(code: str, monkeypa
     [
         ("d = dict(self.rank); d[i] = 0", "not reached through self"),
         ("d = dict(self.rank); d.pop(i)", "d.pop"),
+        ("when(i in {j: set(range(j + 2)) for j in live}[0])", "another type"),
         ("when(dict(self.rank) == dict(self.seen))", "more than simple values"),
         ("when(len({self.rank[j]: j for j in live}) == 1)", "len"),
         ("when(i in {self.rank[j]: j for j in live}.values())", "computed twice"),

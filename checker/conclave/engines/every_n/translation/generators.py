@@ -19,6 +19,7 @@ from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.frames import poisoned
 from conclave.engines.every_n.translation.operators import equal, term
 from conclave.engines.every_n.translation.records import SetLiteral, parts_of, substitute
+from conclave.engines.every_n.translation.sets import instantiate
 from conclave.engines.every_n.translation.signature import TRUE, Term, as_bool
 from conclave.engines.every_n.translation.statements import store
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
@@ -41,7 +42,7 @@ class Source:
 
     def at(self, value: Any, element: Any) -> Any:
         """Return what ``value``, which was computed for the arbitrary element, is for the given one."""
-        return substitute(value, *zip(self.parts, parts_of(self.items.kind, element), strict=True))
+        return instantiate(value, *zip(self.parts, parts_of(self.items.kind, element), strict=True))
 
 
 @dataclass(frozen=True, eq=False)

@@ -7,7 +7,7 @@ from typing import Any
 
 import z3
 
-from conclave.engines.every_n.translation.records import SetLiteral, parts_of
+from conclave.engines.every_n.translation.records import SetLiteral, parts_of, substitute
 from conclave.engines.every_n.translation.sequences import elements, is_open_sequence
 from conclave.engines.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
@@ -18,6 +18,7 @@ from conclave.engines.every_n.translation.symbolic_values import (
     Untranslatable,
     all_of,
 )
+from conclave.engines.every_n.translation.writes import mentions
 
 SET_OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "|": z3.Or,
@@ -110,6 +111,15 @@ def checked_elements(ctx: TranslatorState, values: Sequence[Any], kind: ScalarKi
     if not ctx.is_valid(z3.And(fits), on_path=True):
         raise Untranslatable(f"in which an element may be no {kind.name}", "test that before, with when(...) or if")
     return terms
+
+
+def instantiate(value: Any, *pairs: tuple[Term, Term]) -> Any:
+    """Like ``substitute``, but also for a set whose type stays. The variables must have gone out of scope."""
+    if isinstance(value, SymbolicCollection) and value.is_set:
+        bounds = [bound for part in value.kind.parts for bound in (part.low, part.high) if is_term(bound)]
+        if not any(mentions(bound, variable) for bound in bounds for variable, _ in pairs):
+            return SymbolicCollection(value.kind, lambda x: substitute(value.contains(x), *pairs), is_set=True)
+    return substitute(value, *pairs)
 
 
 def is_full(ctx: TranslatorState, items: SymbolicCollection) -> Term:

@@ -16,8 +16,8 @@ import z3
 from conclave.engines.every_n.translation.cardinality import cardinality_facts, exact_copies
 from conclave.engines.every_n.translation.evidence import DEFAULT_CAPACITY
 from conclave.engines.every_n.translation.operators import as_element, term
-from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of, substitute
-from conclave.engines.every_n.translation.sets import as_collection, record_element_kind
+from conclave.engines.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
+from conclave.engines.every_n.translation.sets import as_collection, instantiate, record_element_kind
 from conclave.engines.every_n.translation.signature import (
     COPIES,
     FALSE,
@@ -101,7 +101,7 @@ def as_dict(ctx: TranslatorState, mapping: DictValue | Place) -> DictValue:
     keys = as_collection(ctx, mapping)
     key = ctx.fresh("key", keys.kind)
     value = load(ctx, subscript(ctx, mapping, key))
-    return DictValue(keys, lambda wanted: substitute(value, (key, next_key(mapping, wanted))))
+    return DictValue(keys, lambda wanted: instantiate(value, (key, next_key(mapping, wanted))))
 
 
 def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
