@@ -84,7 +84,9 @@ def run(args: argparse.Namespace) -> int:
         json.dump(table_as_dict(args.model, table), sys.stdout, indent=2)
         print()
     else:
-        with FaultDisplay(schedule.title, schedule.candidates, deadline, schedule.has_outages) as display:
+        with FaultDisplay(
+            schedule.plan.title, schedule.plan.candidates, deadline, schedule.plan.has_outages
+        ) as display:
             table = schedule.run(deadline, display.show_row, display.show_status)
         display.show_end(table)
 

@@ -10,7 +10,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.faults.faults import NO_FAULT
 from conclave.regression.faults.job import Report
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of
-from conclave.regression.faults.trial import SWEEP_SHARE, Job, Trial
+from conclave.regression.faults.trial import SWEEP_SHARE, Job, RowState, Trial
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
@@ -30,10 +30,10 @@ def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes
 def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
     search = Job("search")
     trial = Trial(NO_FAULT, [Job("runs", engine=SIMULATE), search], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
-    assert not trial.has_answer
+    assert trial.state is RowState.OPEN
 
     trial.take(search, Report(row=replace(trial.row, outcome=Outcome.HOLDS), is_last=True))
-    assert trial.has_answer and not trial.is_decided
+    assert trial.state is RowState.ANSWERED and not trial.is_due
 
 
 def test_live_runs_are_urgent_until_they_have_their_sweep():

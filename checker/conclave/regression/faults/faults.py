@@ -54,6 +54,7 @@ class Fault:
     is_variant: bool = False
 
     def combined_with(self, other: "Fault") -> "Fault":
+        """Return both faults at once. Budgets add up; flags and other settings do not."""
         values = dict(self.values)
         for name, value in other.values.items():
             if name in values and type(value) is int:
@@ -102,7 +103,11 @@ _OFF = {
 }
 _ENVIRONMENT = ("conclave.language.", "conclave.systems.actors.", "conclave.systems.programs.")
 _MAX_CHOSEN = 3
-"""Of the possible switches of one fault, so many are combined in every way. All of them together are tried, too."""
+"""Of the possible switches of one fault, up to this many are combined in every way, and then all together.
+
+The rows grow exponentially with it. With less, a fault that needs three switches on and a fourth off gets no row.
+No test has a fault with so many.
+"""
 _ACTION_BUDGETS = {RuleAction.LOSE: "losses", RuleAction.DUPLICATE: "duplicates"}
 _REFUSALS = {
     "pauses": "no step with prompt=True races with a timer",
@@ -263,7 +268,8 @@ def _is_off_by_default(parameter: Parameter) -> bool:
     return isinstance(parameter.default, int) and not parameter.default
 
 
-def _one(cls: type[Model], names: list[str]) -> dict[str, Any]:
+def _switched_on(cls: type[Model], names: list[str]) -> dict[str, Any]:
+    """Return 1 for each budget, and True for each flag."""
     return {name: type(cls.declared_parameters[name].default)(1) for name in names}
 
 
@@ -272,7 +278,7 @@ def _choices(cls: type[Model], title: str, likely: list[str], possible: list[str
 
     The source does not tell a budget from a protection such as ``fsync``, which would hide what the fault does.
     """
-    yield Fault(title, _one(cls, likely), rule)
+    yield Fault(title, _switched_on(cls, likely), rule)
     possible = list(dict.fromkeys(possible))
     for size in (*range(1, _MAX_CHOSEN + 1), len(possible)):
         for chosen in combinations(possible, size):
@@ -280,7 +286,7 @@ def _choices(cls: type[Model], title: str, likely: list[str], possible: list[str
                 name = f"{title} with {' and '.join(name for name in chosen if name not in likely)}"
             else:
                 name = f"{title} with only {' and '.join(chosen)}"
-            yield Fault(name, _one(cls, list(chosen)), rule, is_variant=True)
+            yield Fault(name, _switched_on(cls, list(chosen)), rule, is_variant=True)
 
 
 def _of_parties(cls: type[Model]) -> Iterator[Fault]:

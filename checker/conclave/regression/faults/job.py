@@ -44,7 +44,10 @@ Renderer = Callable[[Run], Any]
 _ENDLESS = 10**9
 """A number of live runs that is never reached."""
 _FIRST_DEPTH = 50
-"""At this depth of a search, and at each double of it, a job looks for a number that keeps growing."""
+"""At this depth of a search, and at each double of it, a job looks for a number that keeps growing.
+
+Each look replays a long run, and only explains an unknown. Earlier, it might take a bounded number for a growing one.
+"""
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
 
 
@@ -106,7 +109,8 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
-    swept, outage: see ``Progress``.
+    swept: the places and durations at which live runs have injected the fault, once they have tried all.
+    outage: the longest time without a leader in these runs.
     growth: the number that keeps growing in its search, and how to bound it.
     is_last: whether its process ends.
     """
@@ -191,15 +195,17 @@ class RowCheck:
             has_company=True,
             has_passed_plain_run=has_passed_plain_run,
         )
-        result = run_engine(self._request, self._engine)
+        return self._last_report(run_engine(self._request, self._engine))
 
+    def _last_report(self, result: Run) -> Report:
         idle = Advisor.of(result.model).idle_faults()
         row = self._row_of(result)
-        if question.records and result.is_complete:
+        if self._question.records and result.is_complete:
             row = replace(row, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
         if not result.is_complete or not result.rules:
             return Report(self._covered, idle, row, outage=result.outage and replace(result.outage, replay=None))
 
+        # Only a complete search shows that a fault never happens. Its row must then not count as survived.
         enabled = frozenset(rule.name for rule in result.rules if rule.is_fault and rule.enabled)
         if self._fault.is_variant and not enabled:
             return Report(idle=idle, no_effect="these parameters allow no fault")
@@ -255,12 +261,10 @@ class RowCheck:
         question = self._question
         result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
         result = simplify_traces(result, None if question.renderers else (), may_search=False)
-        by_outcome = {outcome: [v for v in result.verdicts if v.outcome is outcome] for outcome in Outcome}
-        unknown = by_outcome[Outcome.UNKNOWN]
-        holding = [v for v in by_outcome[Outcome.HOLDS] if v.property != NO_MODEL_ERROR.name]
+        unknown = _with_outcome(result, Outcome.UNKNOWN)
 
         # ``conclave run`` shows the first of these unless it is asked for another.
-        failed = [*by_outcome[Outcome.VIOLATED], *by_outcome[Outcome.MODEL_ERROR]]
+        failed = _with_outcome(result, Outcome.VIOLATED) + _with_outcome(result, Outcome.MODEL_ERROR)
         violations = tuple(self._violation(v, is_first=v is failed[0] and not unknown) for v in failed)
 
         outcomes = [verdict.outcome for verdict in result.verdicts]
@@ -269,32 +273,15 @@ class RowCheck:
             outcomes.append(Outcome.UNKNOWN)
             reasons.append(f"{name} is not checked: {result.left_out[name]}")
 
-        proofs = [verdict for verdict in result.verdicts if verdict.is_proof]
-        covered = [phrase for proof in proofs for phrase in describe_limits(proof, result.verdicts)]
-        covered += [f"{proof.property} with probability 1" for proof in proofs if proof.is_almost_sure]
-        caveat = caveat_of(holding or by_outcome[Outcome.HOLDS])
-        if has_timed_links(result.model) and not result.model.parameters[SLOW_LINKS]:
-            caveat = f" with no slow link{caveat}"
-            covered.append("no slow link")
-
-        idle = idle_parameters(result)
-        has_effect = any(name not in idle for name in self._fault.values)
-        row = question.row(self._fault, overall(outcomes))
+        row = question.row(self._fault, overall(outcomes), reasons[0] if reasons else "")
         return replace(
-            row,
+            _with_proofs(row, result),
             command=violations[0].command if violations else row.command,
             violations=violations,
-            holding=tuple(verdict.property for verdict in holding),
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
-            caveat=caveat,
-            covered=tuple(dict.fromkeys(covered)),
-            assumed=tuple(dict.fromkeys(one.phrase for proof in proofs for one in proof.assumptions)),
-            vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
-            limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
-            reason=reasons[0] if reasons else "",
             outage=result.failover and replace(result.failover, trace=None),
             left_out=result.left_out,
-            why_idle="" if has_effect else next((idle[name] for name in self._fault.values), ""),
+            why_idle=_why_idle(self._fault, result),
             warnings=result.warnings,
             rendered={name: render(result) for name, render in question.renderers.items()},
         )
@@ -310,6 +297,42 @@ class RowCheck:
             return Violation(verdict.property, verdict.outcome, None, "", verdict.reason, command)
         length = format_length(verdict.trace)
         return Violation(verdict.property, verdict.outcome, len(verdict.trace), length, verdict.reason, command)
+
+
+def _with_outcome(result: Run, outcome: Outcome) -> list[Verdict]:
+    return [verdict for verdict in result.verdicts if verdict.outcome is outcome]
+
+
+def _with_proofs(row: FaultRow, result: Run) -> FaultRow:
+    """Add the properties that hold, with all their limits: a row must claim no more than its verdicts."""
+    holding = _with_outcome(result, Outcome.HOLDS)
+    named = [verdict for verdict in holding if verdict.property != NO_MODEL_ERROR.name]
+    proofs = [verdict for verdict in holding if verdict.is_proof]
+
+    covered = [phrase for proof in proofs for phrase in describe_limits(proof, result.verdicts)]
+    covered += [f"{proof.property} with probability 1" for proof in proofs if proof.is_almost_sure]
+    caveat = caveat_of(named or holding)
+    if has_timed_links(result.model) and not result.model.parameters[SLOW_LINKS]:
+        caveat = f" with no slow link{caveat}"
+        covered.append("no slow link")
+
+    return replace(
+        row,
+        holding=tuple(verdict.property for verdict in named),
+        caveat=caveat,
+        covered=tuple(dict.fromkeys(covered)),
+        assumed=tuple(dict.fromkeys(one.phrase for proof in proofs for one in proof.assumptions)),
+        vacuous={verdict.property: verdict.vacuous for verdict in named if verdict.vacuous},
+        limits={verdict.property: verdict.limits for verdict in holding if verdict.limits},
+    )
+
+
+def _why_idle(fault: Fault, result: Run) -> str:
+    """Return why a fault can change nothing, if that is true of all its parameters."""
+    idle = idle_parameters(result)
+    if any(name not in idle for name in fault.values):
+        return ""
+    return next((idle[name] for name in fault.values), "")
 
 
 def _provisional(verdict: Verdict) -> Verdict:

@@ -23,7 +23,7 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.outage import Failover, Outage
 from conclave.semantics.results.verdict import Outcome, Verdict
 
-_BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
+_WORST_FIRST = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
 _HEADLINES = ("uniqueness", "agreement", "termination", "recovery")
 _MAX_NAMED = 4
 """Of more properties than this, a row names the headlines and counts the others."""
@@ -31,7 +31,7 @@ _MAX_NAMED = 4
 
 def overall(outcomes: Iterable[Outcome]) -> Outcome:
     """Return the outcome of a configuration, given those of its properties. It holds only if all of them do."""
-    return min(outcomes, key=_BY_WEIGHT.index, default=Outcome.HOLDS)
+    return min(outcomes, key=_WORST_FIRST.index, default=Outcome.HOLDS)
 
 
 def telling(cls: type[Model], names: Sequence[str]) -> list[str]:
@@ -58,6 +58,7 @@ def _weakest(proofs: Sequence[Verdict]) -> Verdict:
     limits = dict.fromkeys(limit for proof in proofs for limit in proof.limits if limit.kind is not LimitKind.TIMING)
     assumptions = [one for proof in proofs for one in proof.assumptions if one.condition]
     stored = {one.stored for one in assumptions}
+    # An assumption is dropped if another proof makes a stronger one, such as a lower bound on early timeouts.
     timing = timing_limits(one for one in assumptions if gained([one], stored - {one.stored}))
     weakest = max(proofs, key=lambda proof: proof.is_almost_sure)
     return replace(weakest, extent=replace(weakest.extent, limits=(*limits, *timing)))

@@ -1,17 +1,22 @@
 """What is known of one row of the table of faults, and when that is enough. It runs nothing itself.
 
-A ``Trial`` takes the reports of the row's jobs, and keeps the one with the most violations. It also sets the time at
-which the row is final: at once if a job has ended with an answer, and a few turns after a counterexample, in which
-other properties may fail too. ``schedule.py`` reads this, and gives the turns.
+A ``Trial`` takes the reports of the row's jobs, and keeps the one with the most violations. After a counterexample, the
+row gets a *grace period* in which other properties may fail, too. Ending at once would often name only a minor
+property, and searching to the end would take the time of rows that have no answer yet.
+
+The live runs of a program begin with a *sweep*, which injects the fault at each place in turn. Then they go on at
+random. ``schedule.py`` gives the turns.
 """
 
 from __future__ import annotations
 
 import math
 from dataclasses import dataclass, field, replace
+from enum import Enum, auto
 from typing import Any
 
-from conclave.base.scheduler import FIRST_TURN_SECONDS, Task
+from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Task
+from conclave.base.worker import Worker
 from conclave.regression.faults.faults import Fault
 from conclave.regression.faults.job import RECORD, Report
 from conclave.regression.faults.rows import FaultRow
@@ -19,20 +24,61 @@ from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome
 
-_EXTRA_TURNS = 6
-"""After a counterexample, a search looks for those of other properties for the length of this many first turns."""
+# These decide how much a table says within its time, never whether that is true. No benchmark measures them, and
+# ``tests/regression/faults/test_trial.py`` checks only which job comes first.
+
+_GRACE_SECONDS = 6 * FIRST_TURN_SECONDS
+"""With less, a violated row has more undecided properties. With more, other rows stay unknown."""
+_LIVE_GRACE_SECONDS = FIRST_TURN_SECONDS
+"""The grace period if live runs have found the violation. They prove nothing, so a longer one would decide little."""
 SWEEP_SHARE = 8.0
-_DRAWING_SHARE = 0.25
-"""The time of live runs during their sweep and after it, relative to that of a search."""
+"""The time of a sweep relative to that of a search. With less, searches delay the runs that find most violations."""
+_RANDOM_RUNS_SHARE = 0.25
+"""The same after the sweep. These runs never end, so with more they take the time of the proofs."""
+
+
+class JobState(Enum):
+    NEW = auto()
+    STARTING = auto()
+    """Its process loads and compiles the model, and has not reported yet."""
+    WORKING = auto()
+    OVER = auto()
 
 
 @dataclass(eq=False)
 class Job(Task):
-    """One engine on one row. ``covered`` is that of its last report."""
+    """One engine on one row. ``covered`` says what it has explored, such as "120 states"."""
 
     engine: str = EXPLORER
     covered: str = ""
-    is_over: bool = False
+    state: JobState = JobState.NEW
+
+    @property
+    def is_over(self) -> bool:
+        return self.state is JobState.OVER
+
+    @property
+    def makes_live_runs(self) -> bool:
+        return self.engine == SIMULATE
+
+    @property
+    def rank(self) -> float:
+        """Start-up has a longer turn. Otherwise each row would compile in part before any row has a result."""
+        if self.state is JobState.STARTING:
+            return min(super().rank, self.seconds / TRUST)
+        return super().rank
+
+    def start(self, worker: Worker) -> None:
+        self.worker = worker
+        worker.set_paused(False)
+        if self.state is JobState.NEW:
+            self.state = JobState.STARTING
+
+    def note_report(self, covered: str) -> None:
+        if self.state is JobState.STARTING:
+            self.state = JobState.WORKING
+            self.seconds = 0  # start-up shows nothing, so it does not count
+        self.covered = covered or self.covered
 
     def release(self) -> None:
         """Free its memory. With another turn, it begins again."""
@@ -41,20 +87,33 @@ class Job(Task):
         self.worker = None
 
     def end(self) -> None:
-        self.is_over = True
+        self.state = JobState.OVER
         self.release()
+
+
+class RowState(Enum):
+    OPEN = auto()
+    ANSWERED = auto()
+    """It has a proof or a counterexample, and may be in its grace period."""
+    FINAL = auto()
+    """The user may have seen it, so no report changes it. Its search may go on, to record a suite."""
 
 
 @dataclass(eq=False)
 class Trial:
     """The work on one row.
 
-    row: what is known so far, which is final once it ``is_shown``.
+    jobs: the search, preceded by live runs if the model is a program.
+    row: what is known so far.
     parts: for a pair, its two faults.
-    awaited: for a fault with the default timing, the rows that must not be violated. It gets a row only if it is.
-    no_effect, enabled, swept, growth, outage: see ``Report``.
+    awaited: if this repeats a row with the default timing, the rows that must end without a violation first.
+    no_effect: why the fault cannot happen, if that is known.
+    enabled: the rules of faults that are enabled in some state; None without a complete search.
+    swept: the places and durations that the sweep has covered; None until it has ended.
+    growth: names a number that keeps growing in the search.
+    outage: the longest time without a leader in the live runs.
+    record: the row's entry for a suite.
     losses: why jobs have ended without an answer.
-    max_seconds: when the row is final, although some properties are undecided.
     """
 
     fault: Fault
@@ -62,7 +121,7 @@ class Trial:
     row: FaultRow
     parts: tuple[Trial, ...] = ()
     awaited: tuple[Trial, ...] = ()
-    is_shown: bool = False
+    state: RowState = RowState.OPEN
     no_effect: str = ""
     enabled: frozenset[str] | None = None
     swept: str | None = None
@@ -70,31 +129,8 @@ class Trial:
     outage: Outage | None = None
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
-    max_seconds: float = math.inf
-
-    @property
-    def is_refuted(self) -> bool:
-        return bool(self.row.violations)
-
-    @property
-    def is_listed(self) -> bool:
-        return self.is_shown and (not self.awaited or self.row.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
-
-    @property
-    def is_over(self) -> bool:
-        return all(job.is_over for job in self.jobs)
-
-    @property
-    def has_answer(self) -> bool:
-        """Whether a job has a result that ends the row, although the row may yet wait for other jobs."""
-        return self.max_seconds < math.inf or self.is_refuted
-
-    @property
-    def is_decided(self) -> bool:
-        """A row that holds waits a little for its sweep, which tells the time without a leader."""
-        is_sweeping = self.swept is None and any(job.engine == SIMULATE and not job.is_over for job in self.jobs)
-        turns = _EXTRA_TURNS if is_sweeping and self.row.outcome is Outcome.HOLDS else 0
-        return self.seconds >= self.max_seconds + turns * FIRST_TURN_SECONDS
+    _end_of_grace: float = field(default=0.0, init=False)
+    """In the state ``ANSWERED``, the value of ``seconds`` at which the row ends."""
 
     @property
     def seconds(self) -> float:
@@ -109,20 +145,49 @@ class Trial:
         """What keeps growing, unless the search has got through all the same."""
         return "" if self.row.checked else self.growth
 
+    @property
+    def is_refuted(self) -> bool:
+        return bool(self.row.violations)
+
+    @property
+    def is_final(self) -> bool:
+        return self.state is RowState.FINAL
+
+    @property
+    def is_listed(self) -> bool:
+        """Whether the table has this row. A repetition with the default timing is listed only if it fails."""
+        return self.is_final and (not self.awaited or self.row.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
+
+    @property
+    def is_over(self) -> bool:
+        return all(job.is_over for job in self.jobs)
+
+    @property
+    def is_due(self) -> bool:
+        """Whether the row should become final, even if some of its jobs could go on."""
+        if self.state is not RowState.ANSWERED:
+            return False
+        # A row that holds waits a little for its sweep, which measures the time without a leader.
+        awaits_sweep = self.row.outcome is Outcome.HOLDS and any(map(self._is_sweeping, self.jobs))
+        return self.seconds >= self._end_of_grace + (_GRACE_SECONDS if awaits_sweep else 0)
+
     def is_urgent(self, job: Job) -> bool:
         """Return whether the row needs a job for the least that it should say: a violation, or a sweep."""
-        return self.is_refuted or (job.engine == SIMULATE and self.swept is None)
+        return self.is_refuted or self._is_sweeping(job)
+
+    def _is_sweeping(self, job: Job) -> bool:
+        return job.makes_live_runs and not job.is_over and self.swept is None
 
     def end(self) -> None:
         for job in self.jobs:
             job.end()
 
+    def finalize(self, row: FaultRow) -> None:
+        self.row = row
+        self.state = RowState.FINAL
+
     def take(self, job: Job, report: Report) -> None:
-        """Keep the row with the most violations. Rows cannot be merged, since their runs stay in the workers."""
-        if job.expected_seconds == 0:  # start-up shows nothing, so it does not count
-            job.expected_seconds = math.inf
-            job.seconds = 0
-        job.covered = report.covered or job.covered
+        job.note_report(report.covered)
         self.growth = report.growth or self.growth
         self.outage = report.outage or self.outage
         if report.swept is not None:
@@ -135,27 +200,27 @@ class Trial:
         if report.row is not None:
             self._take_row(job, report.row, report.is_last)
 
-        if job.engine == SIMULATE and self.is_refuted and self.max_seconds <= self.seconds + FIRST_TURN_SECONDS:
+        has_last_turn = self.is_refuted and self._end_of_grace <= self.seconds + _LIVE_GRACE_SECONDS
+        if job.makes_live_runs and has_last_turn:
             job.share = math.inf  # a counterexample that is known must not wait for the turns of all other rows
         elif report.swept is not None:
-            job.share = _DRAWING_SHARE
+            job.share = _RANDOM_RUNS_SHARE
 
-    def _take_row(self, job: Job, row: FaultRow, is_last: bool) -> None:
+    def _take_row(self, job: Job, row: FaultRow, has_ended: bool) -> None:
+        """Keep the row with the most violations. Rows cannot be merged, since their runs stay in the workers."""
         self.record = row.rendered.get(RECORD, self.record)
-        if not self.is_shown and _weight(row) >= _weight(self.row):
-            self.row = row if is_last else replace(row, reason="")
-            turns = self._turns_left(job, is_last)
-            self.max_seconds = min(self.max_seconds, self.seconds + turns * FIRST_TURN_SECONDS)
+        if self.is_final or _weight(row) < _weight(self.row):
+            return
 
-    def _turns_left(self, job: Job, has_ended: bool) -> float:
-        row = self.row
-        if not row.violations:
-            return 0 if has_ended and (row.outcome is Outcome.HOLDS or row.holding) else math.inf
-        if row.undecided and all(one.outcome is Outcome.MODEL_ERROR for one in row.violations):
-            return _EXTRA_TURNS  # the other job may find a violation before it meets the error
-        if has_ended:
-            return 0
-        return 1 if job.engine == SIMULATE else _EXTRA_TURNS
+        # While a job works, its only reason for an unknown is that it has not ended.
+        self.row = row if has_ended else replace(row, reason="")
+        if not _is_answer(row, has_ended):
+            return
+
+        end = self.seconds + _grace_seconds(row, job, has_ended)
+        if self.state is RowState.OPEN or end < self._end_of_grace:  # further violations do not prolong the period
+            self._end_of_grace = end
+        self.state = RowState.ANSWERED
 
     def why_unknown(self, stop: str) -> str:
         """Say what was tried. ``stop`` says why the jobs end early, if they do."""
@@ -176,6 +241,22 @@ class Trial:
         if self.outage is not None and self.outage.is_stalled:
             reason = f"{self.outage.symptom}; {reason}"
         return f"{reason}. No proof: {obstacles}" if obstacles else reason
+
+
+def _is_answer(row: FaultRow, has_ended: bool) -> bool:
+    """A counterexample counts at once. A proof counts when its job has ended, since later tests may withdraw it."""
+    has_proof = row.outcome is Outcome.HOLDS or bool(row.holding)
+    return bool(row.violations) or (has_ended and has_proof)
+
+
+def _grace_seconds(row: FaultRow, job: Job, has_ended: bool) -> float:
+    """Return how much longer the jobs of a row may work after this answer."""
+    has_only_errors = {violation.outcome for violation in row.violations} == {Outcome.MODEL_ERROR}
+    if has_only_errors and row.undecided:
+        return _GRACE_SECONDS  # the other job may find a violation before it meets the error
+    if has_ended:
+        return 0
+    return _LIVE_GRACE_SECONDS if job.makes_live_runs else _GRACE_SECONDS
 
 
 def _weight(row: FaultRow) -> tuple[int, int]:
