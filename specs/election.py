@@ -27,6 +27,7 @@ from conclave.language.election import (
 )
 from conclave.language.formulas.formula import (
     AG,
+    Atom,
     Formula,
     always,
     atom,
@@ -52,7 +53,7 @@ from conclave.language.rules import RuleKind
 
 Goal = Callable[..., bool]
 
-CAN_ELECT = atom("can elect")
+CAN_ELECT = Atom("can elect", if_never="no leader can ever be elected")
 
 ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", "no dead end")
 """The properties that read ``leader_of``. Of these, only ``recovery`` can do without it."""
@@ -177,7 +178,8 @@ def termination(m: Election) -> Formula | LeftOut:
     Bounded faults stop by themselves. Faults that may happen any number of times are assumed to stop, except for wrong
     suspicions: a failure detector may be wrong infinitely often.
     """
-    return provided_faults_stop(m, eventually(atom(elected)) | eventually_always(~CAN_ELECT))
+    goal = Atom("elected", elected, if_initially="a node leads in every initial state")
+    return provided_faults_stop(m, eventually(goal) | eventually_always(~CAN_ELECT))
 
 
 @temporal(
@@ -261,7 +263,7 @@ def occasion_to_recover(m: Election) -> Formula:
 
 
 def describe_missing_occasion(m: Election) -> str:
-    return "no leader ever crashes" if m.crashes else "no leader can ever be elected"
+    return "no leader ever crashes" if m.crashes else CAN_ELECT.if_never
 
 
 def describe_missing_recovery(m: Election) -> str:

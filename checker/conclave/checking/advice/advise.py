@@ -15,7 +15,10 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 SECONDS = 0.9
-"""For all suggestions and trials. The rest of a second is for noticing the deadline, and ending the workers."""
+"""For all suggestions and trials. The rest of a second is for noticing the deadline, and ending the workers.
+
+Every check that gets advice may take this much longer. With less, more advice comes untried, and guesses not at all.
+"""
 
 _FOR_ALL_SUBJECTS = (
     claims.ignore_bad_luck,
@@ -65,9 +68,10 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
     """Yield the first suggestion of each kind, for all the verdicts that call for one."""
     sized = replace(request, model=result.model)
     is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
+    failures = _failures(result)
     for suggest in (*_FOR_ALL_SUBJECTS, *(_FOR_OWN_RULES if is_editable else ())):
         made: list[tuple[Suggestion, Verdict]] = []
-        for verdict in _failures(result):
+        for verdict in failures:
             assert verdict.trace is not None
             with suppress(ConclaveError):  # the model may fail off the counterexample
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]

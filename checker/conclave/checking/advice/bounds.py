@@ -26,6 +26,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 
 _MAX_SPREAD = 32
+"""Ends the doubling if counters drift apart forever. With less, a wider spread that would help is not suggested."""
 
 
 def widen_spread(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

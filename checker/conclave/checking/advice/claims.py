@@ -1,6 +1,5 @@
 """Suggestions on what a model claims, and under which fairness."""
 
-import re
 from collections.abc import Iterator
 from itertools import chain
 
@@ -20,6 +19,7 @@ from conclave.language.classes.bytecode import is_user_class
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
 from conclave.language.timeouts.clock import clock_of
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
     MAY_BE_ALMOST_SURE,
     normalize_property_name,
@@ -61,10 +61,9 @@ def ignore_bad_luck(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sug
 
 
 def name_repeated_draw(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
-    """The scheduler picks the random numbers of a program. They are its only choices that are shown as numbers."""
-    if not Traits.of(trace.model).has_timeline or trace.loop_start is None:
-        return
-    if any(re.fullmatch(r"chooses \d+", line) for step in trace.steps[trace.loop_start :] for line in step.output):
+    """The scheduler picks the random numbers of a program, and may pick the same ones forever."""
+    loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
+    if any(map(Advisor.of(trace.model).picks_random_number, loop)):
         yield Suggestion(
             "the loop draws the same random numbers forever, which has probability 0. It shows a bug only if other "
             "numbers would not end it"

@@ -28,6 +28,7 @@ from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
+"""Bounds the memory of a trial. Its deadline mostly comes first, so no test depends on the value."""
 _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, AssumptionKind.PROMPT)
 """The parameters, ``random=True`` and ``prompt=True`` state these."""
 

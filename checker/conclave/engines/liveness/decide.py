@@ -307,8 +307,8 @@ def find_vacuity(
             continue
         if steps:
             return f"every fair run takes {steps} infinitely often"
-        if isinstance(antecedent, Atom) and antecedent.name == "can elect":
-            return "no leader can ever be elected"
+        if isinstance(antecedent, Atom) and antecedent.if_never:
+            return antecedent.if_never
         return f"{implication} holds only because {antecedent} is never true {_describe_scope(formula, is_global)}"
     return None
 

@@ -104,12 +104,16 @@ class Atom(Formula):
     predicate: the Python function, if one was given.
     arguments: passed to the function after the model.
     otherwise: text that reports show for states in which the predicate is false.
+    if_never: what reports say if a property is vacuous because this premise is never true.
+    if_initially: likewise, if this goal is true in every initial state.
     """
 
     name: str
     predicate: Predicate | None = field(default=None, repr=False)
     arguments: tuple[Any, ...] = field(default=(), repr=False)
     otherwise: str = field(default="", repr=False, compare=False)
+    if_never: str = field(default="", repr=False, compare=False)
+    if_initially: str = field(default="", repr=False, compare=False)
 
     def __str__(self) -> str:
         return self.name

@@ -6,6 +6,7 @@ from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.semantics.interpreter.subject import Facet
+from conclave.semantics.traces.trace import TraceStep
 
 
 class Advice(NamedTuple):
@@ -26,6 +27,10 @@ class Advisor(Facet):
     def idle_faults(self) -> dict[str, str]:
         """Return the faults that no step so far would have noticed, by parameter, each with the reason."""
         return {}
+
+    def picks_random_number(self, taken: TraceStep) -> bool:
+        """Return whether the scheduler picks a number in this step that the author's code takes to be random."""
+        return False
 
     def idle_remedy(self, usual: str) -> str:
         """Return the remedy for a model with only one state, given the ``usual`` one for rules."""

@@ -22,6 +22,7 @@ from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
@@ -263,10 +264,9 @@ def with_preamble(unknown: Verdict, finding: str) -> Verdict:
     return replace(unknown, reason=text + unknown.reason, preamble=text + unknown.preamble)
 
 
-def met_initially(verdict: Verdict, goal: object) -> Verdict:
-    is_standard = verdict.property == "termination" and str(goal) == "elected"
-    fact = "a node leads" if is_standard else f"{goal} is true"
-    return replace(verdict, vacuous=f"{fact} in every initial state", is_met_initially=True)
+def met_initially(verdict: Verdict, goal: Formula) -> Verdict:
+    own_words = goal.if_initially if isinstance(goal, Atom) else ""
+    return replace(verdict, vacuous=own_words or f"{goal} is true in every initial state", is_met_initially=True)
 
 
 def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) -> Run:

@@ -32,6 +32,7 @@ from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.last_tick import withholding_partial_results
 from conclave.systems.actors.local import HiddenState
 from conclave.systems.actors.sandbox import Retuned, without_collector
+from conclave.systems.actors.steps import outcome_of
 from conclave.systems.actors.subject import (
     ActorAdvisor,
     ActorChecker,
@@ -55,6 +56,7 @@ from conclave.systems.programs.links import BOOKKEEPING
 from conclave.systems.programs.live.behavior import OverBudget
 from conclave.systems.programs.live.binding import LiveBinder, LiveSystem, can_run_live, live_behavior
 from conclave.systems.programs.live.simulation import warmed_up
+from conclave.systems.programs.machine.scheduler import RandomNumber
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.network_scope import shared_port_notes
 from conclave.systems.programs.remarks import corrections_since, describe_leaderless, with_remarks, withhold_if_in_doubt
@@ -75,7 +77,7 @@ if TYPE_CHECKING:
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.verdict import Run
     from conclave.semantics.traces.timeline import Timeline
-    from conclave.semantics.traces.trace import Trace
+    from conclave.semantics.traces.trace import Trace, TraceStep
 
 T = TypeVar("T")
 
@@ -308,6 +310,13 @@ class ProgramAdvisor(ActorAdvisor):
         if not constants.has_sigterms and departures.NO_SIGTERM not in constants.world.assumptions:
             reasons["sigterms"] = "no process has installed a handler, so it is like a crash"
         return reasons
+
+    def picks_random_number(self, taken: TraceStep) -> bool:
+        found = outcome_of(self.model, taken.rule, taken.step, taken.before)
+        if found is None:
+            return False
+        _, outcome = found
+        return any(isinstance(option, RandomNumber) for option in outcome.chosen)
 
     def _idle_start_remedy(self) -> str:
         return "no process sends anything or waits for time; check that the script or main starts the election"

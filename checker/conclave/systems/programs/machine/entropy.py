@@ -12,7 +12,7 @@ from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.descriptors import integer
-from conclave.systems.programs.machine.scheduler import Draw, frames_of, of_process, refuse
+from conclave.systems.programs.machine.scheduler import Draw, RandomNumber, frames_of, of_process, refuse
 
 _WIDEST_RANGE = 5000
 """Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, also for an id."""
@@ -83,7 +83,8 @@ def urandom(size: int) -> bytes:
 
 
 def _choose(options: list[int]) -> int:
-    return options[int(of_process().process.choose(options, False))]
+    shown = [RandomNumber(option) for option in options]
+    return options[int(of_process().process.choose(shown, False))]
 
 
 def _end_of_range(greatest: int) -> int:

@@ -399,6 +399,10 @@ class Draw(Phrase):
     """A random number or the order of a set. A timeline leaves out those of libraries."""
 
 
+class RandomNumber(Draw):
+    """A result of the module ``random``."""
+
+
 class Unlisted(Phrase):
     """An option that the timeline of a counterexample does not list among the choices."""
 
