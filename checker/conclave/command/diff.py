@@ -14,18 +14,25 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
 
 if TYPE_CHECKING:
-    from conclave.regression.comparing.changed_models import NotCompared
+    from conclave.regression.comparing.changed_models import ChangedModels, NotCompared, SkipReason
     from conclave.regression.comparing.difference import VersionChange
     from conclave.regression.comparing.old_tree import ModelVersion
     from conclave.regression.suites.suite import Configuration, Suite
     from conclave.semantics.requests.request import Request
+
+
+class _Side(NamedTuple):
+    """One of the two versions, in one configuration."""
+
+    version: ModelVersion
+    request: Request
 
 
 def add_to(commands: Subcommands) -> None:
@@ -71,7 +78,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.reports.change_text import Detail, change_markdown, change_text, not_compared_text
     from conclave.command.write_reports import write_file
-    from conclave.regression.comparing.changed_models import NotCompared, SkipReason
+    from conclave.regression.comparing.changed_models import NotCompared
 
     _resolve_versions(args)
     load_kernels(quiet=False)
@@ -79,29 +86,34 @@ def run(args: argparse.Namespace) -> int:
     changes: list[VersionChange] = []
     skipped: list[NotCompared] = []
     held: list[VersionChange] = []
-    with ExitStack() as stack, ExitStack() as printing:
-        printing.callback(_print_changed, held)  # also after an interrupt
-        compare = _compare_since if args.since else _compare_named
-        for item in compare(args, stack):
-            if isinstance(item, NotCompared):
-                skipped.append(item)
-                print(not_compared_text(item), flush=True)
-            else:
+    compare = _compare_since if args.since else _compare_named
+    with ExitStack() as loaded_versions:
+        try:
+            for item in compare(args, loaded_versions):
+                if isinstance(item, NotCompared):
+                    skipped.append(item)
+                    print(not_compared_text(item), flush=True)
+                    continue
+
                 changes.append(item)
-                if args.all:
-                    print(change_text(item, Detail.ALL), flush=True)
-                elif item.is_none:
-                    print(change_text(item, Detail.LINE), flush=True)
+                if args.all or item.is_none:
+                    print(change_text(item, Detail.ALL if args.all else Detail.LINE), flush=True)
                 else:
                     held.append(item)
+        finally:  # Ctrl-C must not lose the changes that are known
+            _print_changed(held)
 
-        printing.close()
         if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
         if args.summary:
             write_file(args.summary, change_markdown(changes, skipped))
 
     _print_totals(changes, skipped)
+    return _exit_status(changes, skipped)
+
+
+def _exit_status(changes: Sequence[VersionChange], skipped: Sequence[NotCompared]) -> int:
+    from conclave.regression.comparing.changed_models import SkipReason
 
     reasons = {item.reason for item in skipped}
     if SkipReason.MISTAKE in reasons:
@@ -168,7 +180,7 @@ def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
 def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
     """Compare all models that may have changed. An error in one model does not stop the others."""
-    from conclave.regression.comparing.changed_models import ChangedModels, NotCompared, SkipReason
+    from conclave.regression.comparing.changed_models import ChangedModels, NotCompared
 
     models = ChangedModels(args.since, stack)
     for item in models:
@@ -180,17 +192,21 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
         try:
             yield from _compare_pair(args, old, new, models.suites)
         except ConclaveError as mistake:
-            listed = _configurations([new, old], models.suites)
-            parameters = listed[0].parameters if listed else {}
-            was_valid = _compiles(old, parameters)
-            is_valid = _compiles(new, parameters)
-            if is_valid and not was_valid:
-                reason = SkipReason.UNKNOWN
-            elif was_valid or models.has_suite(Path(new.name.rpartition(":")[0])):
-                reason = SkipReason.MISTAKE
-            else:
-                reason = SkipReason.LEFT_OUT
-            yield NotCompared(reason, new.name, str(mistake))
+            yield NotCompared(_why_not_compared(old, new, models), new.name, str(mistake))
+
+
+def _why_not_compared(old: ModelVersion, new: ModelVersion, models: ChangedModels) -> SkipReason:
+    """Judge a comparison that has failed. A draft that never compiled and has no suite must not fail each commit."""
+    from conclave.regression.comparing.changed_models import SkipReason
+
+    listed = _configurations([new, old], models.suites)
+    parameters = listed[0].parameters if listed else {}
+    if _compiles(old, parameters):
+        return SkipReason.MISTAKE
+    if _compiles(new, parameters):  # it has been fixed, and there is nothing to compare it with
+        return SkipReason.UNKNOWN
+    file, _, _ = new.name.rpartition(":")
+    return SkipReason.MISTAKE if models.has_suite(Path(file)) else SkipReason.LEFT_OUT
 
 
 def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
@@ -222,6 +238,7 @@ def _compare_pair(
 
     listed = [] if args.parameters else _configurations([new, old], suites)
     large = [config for config in listed if config.large and not args.large]
+    # None stands for the parameters of the command line, or else the defaults.
     chosen: Sequence[Configuration | None] = [config for config in listed if config not in large] or [None]
     is_compared = False
     for config in chosen:
@@ -244,7 +261,7 @@ def _compare_pair(
         own = {setting.partition("=")[0] for setting in args.new_settings}
         shown = " ".join(f"{name}={text}" for name, text in shown_parameters(after.model).items() if name not in own)
         heading = ": ".join(filter(None, (pair, title or shown)))
-        yield _compare(heading, (old, before), (new, after), args.seen.split(","), config)
+        yield _compare(heading, _Side(old, before), _Side(new, after), args.seen.split(","), config)
         if deadline.is_interrupted:
             raise KeyboardInterrupt
 
@@ -254,13 +271,7 @@ def _compare_pair(
         yield NotCompared(SkipReason.LEFT_OUT, f"{pair}: {config.name}: it is large, and not compared without --large")
 
 
-def _compare(
-    title: str,
-    old: tuple[ModelVersion, Request],
-    new: tuple[ModelVersion, Request],
-    visible: Sequence[str],
-    config: Configuration | None,
-) -> VersionChange:
+def _compare(title: str, old: _Side, new: _Side, visible: Sequence[str], config: Configuration | None) -> VersionChange:
     """Compare all that the configuration asks about, as well as all that the versions claim."""
     from conclave.regression.comparing.every_n import with_proofs
     from conclave.regression.comparing.versions import compare_versions
@@ -271,7 +282,7 @@ def _compare(
     until = (config.chances or {}).get(UNTIL, "") if config else ""
     before = _asking_also(*old, only)
     after = _asking_also(*new, only)
-    change = compare_versions(title, before, after, visible, old[0].entered, new[0].entered, until)
+    change = compare_versions(title, before, after, visible, old.version.entered, new.version.entered, until)
     if config is None or config.engine != EVERY_N:
         return change
     return with_proofs(change, before, after, only, config.options)

@@ -14,7 +14,11 @@ from conclave.base.shrinking import shrink_by_halving
 from conclave.checking.beyond.stepper import Action, Edge, OutOfWork, Stepper, Vertex, Walk
 from conclave.language.rules import Fairness, Timing
 
+# With lower limits, fewer deletions succeed, and counterexamples stay longer. With higher ones, each failed deletion
+# uses up more of the work that all share. No benchmark measures either.
+
 _MAX_ROUNDS = 5
+"""After a deletion, a loop may be repeated this often before it closes."""
 _MAX_FILLED_STEPS = 40
 """Limit on the steps that are filled in at one place."""
 

@@ -22,7 +22,8 @@ from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.checking.shrinking.fault_kinds import kind_of
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
-from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.checking.shrinking.variant_search import VariantSearch
+from conclave.checking.shrinking.variants import Variant
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -30,7 +31,10 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 
 _WORK = 12_000
-"""The steps that one attempt at deleting may execute."""
+"""The steps that one attempt at deleting may execute. With less, long lassos stay long; more delays the output.
+
+It counts steps and not seconds, so that every machine shows the same counterexample. No benchmark measures it.
+"""
 _JUDGING_WORK = 30
 """The work of judging a run against a formula, for each of its states."""
 

@@ -2,7 +2,8 @@
 
 from conclave.base.numerals import plural
 from conclave.checking.shrinking.fault_counts import count_faults
-from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.checking.shrinking.variant_search import VariantSearch
+from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.unordered import describe_earliness
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.language.timeouts.clock import clock_of

@@ -1,16 +1,14 @@
-"""Changed copies of a model, and small searches of those with fewer faults."""
+"""Changed copies of a model: with fewer faults, to shrink a counterexample, or with an edit, to try a piece of advice.
+
+A variant is a subclass that is made at run time. Changing the instance would be simpler, but a search instantiates the
+class again whenever it needs larger sizes, and would then silently check the original.
+"""
 
 import linecache
-from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from types import FunctionType
 from typing import Any
 
-from conclave.base.deadline import Deadline, GaveUp, interruptible
-from conclave.base.errors import ConclaveError
-from conclave.base.stack import call_on_large_stack
-from conclave.checking.run_engine import dispatch
 from conclave.engines.counterexamples.confirm import strongly_fair
 from conclave.language.classes.marks import RULE_MARK, put_mark
 from conclave.language.data.lifted_bounds import LEAST_SPREAD
@@ -18,27 +16,16 @@ from conclave.language.data.sizes import resized
 from conclave.language.election import with_probability_1
 from conclave.language.model import Model
 from conclave.language.rules import RuleMark
-from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.memory_limit import default_memory
-from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
-from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_and
-
-_MAX_SEARCHES = 8
-_MAX_STATES = 200_000
-_MAX_STATES_OF_ACTORS = 5_000
-_MEMORY = 256 << 20
-_RUNS = 1_000
-_MAX_SECONDS = 30.0
-"""The counts above bound the work. This limit is for actors with slow steps, and for models that compile slowly."""
 
 
 @dataclass(frozen=True)
 class Variant:
-    """Changes to a model: other fault budgets, the rules that it lacks, and those that are strongly fair.
+    """Changes to a model.
 
+    budgets: other values of parameters, mostly the numbers of faults.
+    removed: the rules that it lacks.
+    strong: the rules that become strongly fair.
     marks: other decorators for some of its methods.
     definition: one more line of its class.
     spread: the least spread of its counters.
@@ -54,14 +41,18 @@ class Variant:
     def bind(self, model: Model) -> Model:
         cls: Any = type(model)
         if self.marks or self.definition:
-            members = {name: _marked_copy(getattr(cls, name), mark) for name, mark in self.marks}
-            cls = type(cls)(cls.__name__, (cls,), {"__module__": cls.__module__, **members, **self._defined()})
-        if self.removed or self.strong:  # in a subclass, since a search binds the model again for larger sizes
+            cls = self._with_changed_members(cls)
+        if self.removed or self.strong:
             cls = self._with_changed_rules(cls)
         changed: Model = cls(**{**model.parameters, **dict(self.budgets)})
         return resized(changed, {LEAST_SPREAD: self.spread}) if self.spread else changed
 
+    def _with_changed_members(self, base: Any) -> Any:
+        members = {name: _marked_copy(getattr(base, name), mark) for name, mark in self.marks}
+        return _subclass(base, type(base), {**members, **self._defined()})
+
     def _defined(self) -> dict[str, Any]:
+        """Execute ``definition``, and return what it defines."""
         file = f"<{self.definition}>"
         linecache.cache[file] = (0, None, [f"{self.definition}\n"], file)  # the compiler reads the source
         members: dict[str, Any] = {}
@@ -70,14 +61,16 @@ class Variant:
         return members
 
     def _with_changed_rules(self, base: Any) -> Any:
+        """Rules exist only in an instance, and a model must not define ``__init__``. So a metaclass changes them."""
+
         def instantiate(cls: type, /, **parameters: Any) -> Model:
             model: Model = type.__call__(cls, **parameters)
             kept = (rule for rule in model.rules if rule.name not in self.removed)
             vars(model)["rules"] = tuple(strongly_fair(rule) if rule.name in self.strong else rule for rule in kept)
             return model
 
-        metaclass = type("WithChangedRules", (type(base),), {"__call__": instantiate})  # A model may have no __init__.
-        return metaclass(base.__name__, (base,), {"__module__": base.__module__})
+        metaclass = type("WithChangedRules", (type(base),), {"__call__": instantiate})
+        return _subclass(base, metaclass, {})
 
     def describe_faults(self) -> str:
         """Return text such as ``with crashes=0``."""
@@ -89,51 +82,11 @@ class Variant:
         return " and ".join(parts)
 
 
+def _subclass(base: type, metaclass: Any, members: dict[str, Any]) -> Any:
+    """The subclass keeps the name and the module, by which reports and hints tell whose model it is."""
+    return metaclass(base.__name__, (base,), {"__module__": base.__module__, **members})
+
+
 def _marked_copy(method: FunctionType, mark: RuleMark) -> FunctionType:
     copy = FunctionType(method.__code__, method.__globals__, None, method.__defaults__, method.__closure__)
     return put_mark(copy, RULE_MARK, mark)
-
-
-class VariantSearch:
-    """Searches each variant once, for all of the named properties, in at most ``seconds`` altogether."""
-
-    def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
-        self.model = model
-        self.deadline = Deadline(min(seconds, _MAX_SECONDS))
-        self._names = names
-        self._is_compiled = Traits.of(model).has_compiled_steps
-        self._is_large = False
-        self._results: dict[tuple[Variant, str], Sequence[Verdict]] = {}
-
-    def verdict(self, variant: Variant, name: str, is_smallest: bool = False) -> Verdict | None:
-        """Once a variant has had too many states, all but the smallest get random runs alone."""
-        if is_smallest or not self._is_large or (variant, EXPLORER) in self._results:
-            found = self._ask(variant, EXPLORER, name)
-            if found is None or found.is_final:
-                return found
-            self._is_large = True
-        return self._ask(variant, SIMULATE, name) if self._is_compiled else None
-
-    def _ask(self, variant: Variant, engine: str, name: str) -> Verdict | None:
-        key = variant, engine
-        has_time = self.deadline.remaining != 0 and not self.deadline.is_interrupted
-        if key not in self._results and len(self._results) < _MAX_SEARCHES and has_time:
-            self._results[key] = self._search(variant, engine)
-        return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
-
-    def _search(self, variant: Variant, engine: str) -> Sequence[Verdict]:
-        with suppress(ConclaveError, GaveUp), interruptible(self.deadline):  # a model need not accept the variant
-            request = Request(
-                variant.bind(self.model),
-                properties=self._names,
-                memory=min(default_memory(), _MEMORY),
-                deadline=self.deadline,
-                threads=1,
-                options={RUNS.name: _RUNS} if engine == SIMULATE else {},
-                is_bounded=True,
-                max_states=_MAX_STATES if self._is_compiled else _MAX_STATES_OF_ACTORS,
-            )
-            result = call_on_large_stack(lambda: dispatch(request, engine))
-            self.deadline.is_interrupted |= result.interrupted and self.deadline.remaining != 0
-            return result.verdicts
-        return ()

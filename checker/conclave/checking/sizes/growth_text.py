@@ -35,7 +35,8 @@ from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
-from conclave.semantics.traces.pumping import Increase, Pump, parts_of
+from conclave.semantics.traces.growing_operands import Increase
+from conclave.semantics.traces.pumping import Pump, parts_of
 from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.shown_variables import hidden_names, shown_variables
 from conclave.semantics.traces.trace_text import join_with_or

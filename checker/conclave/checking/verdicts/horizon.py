@@ -28,7 +28,7 @@ from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.doomed import DoomedStates
 from conclave.engines.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
-from conclave.engines.liveness.horizon.no_progress import NoProgressCandidates
+from conclave.engines.liveness.horizon.no_progress import AttemptMasks, NoProgressCandidates
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import (
@@ -59,9 +59,14 @@ from conclave.semantics.traces.trace import Trace
 
 _IN_DOUBT = Atom("bound for the horizon")
 
+# These trade two errors. With fewer candidates, a model that makes no progress may "hold up to the horizon". With fewer
+# or shorter walks, a correct model becomes unknown. More of either slows every check that has candidates. No benchmark
+# measures them: after a change, run ``conclave check``, whose suites record the verdicts of the shipped models.
+
 MAX_CANDIDATES = 60
+"""The candidates that are tried for each obligation. Few suffice, since clearing one clears all its ancestors."""
 MAX_WEAK_CANDIDATES = 12
-"""Limits per obligation. Candidates with the most headroom come first, and clearing one clears many others."""
+"""The same for *weak* ones, from which the horizon leaves no room to try each rule that it cuts off."""
 WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
 
@@ -216,6 +221,14 @@ def _disjuncts(goal: Formula) -> list[Formula]:
     return [goal]
 
 
+def _strongest(candidates: BoolArray, attempts: AttemptMasks) -> BoolArray:
+    """Return those with the most room before the horizon, which is then the least likely to be why they fail."""
+    for has_room in (attempts.every_rule, attempts.twice):
+        if (candidates & has_room).any():
+            candidates = candidates & has_room
+    return candidates
+
+
 class _HorizonProbe:
     """Searches beyond the horizon for the goals of one obligation. ``any_rule``: also take unfair steps."""
 
@@ -231,26 +244,24 @@ class _HorizonProbe:
 
     def find_uncleared(self) -> int | None:
         """Return a shallow candidate that no walk clears, or None if none is found."""
-        candidates, tried, spacious = self._candidates.by_attempts()
-        if not candidates.any():
+        attempts = self._candidates.by_attempts()
+        if not attempts.once.any():
             return None
 
-        todo = (candidates if self._runs.widened_model.is_wider else tried).copy()
+        is_strong = attempts.every_rule
+        todo = (attempts.once if self._runs.widened_model.is_wider else is_strong).copy()
         depth = self._candidates.depth
         best = None
         weak = 0
         for k in range(MAX_CANDIDATES):
-            # Prefer the strongest candidates. Once one stands, look only for a shallower one.
-            if best is None:
-                ranked = [todo & tried & spacious, todo & tried, todo & spacious, todo]
-            else:
-                ranked = [todo]
-            states = next((np.flatnonzero(mask) for mask in ranked if mask.any()), None)
-            if not (todo & tried).any():
+            if not (todo & is_strong).any():
                 weak += 1
-            if states is None or weak > MAX_WEAK_CANDIDATES:
+            if not todo.any() or weak > MAX_WEAK_CANDIDATES:
                 break
 
+            # The nearest candidate has the shortest trace, but a random one has more ancestors to clear. So they
+            # alternate. Once a candidate stands, only a nearer one is of interest.
+            states = np.flatnonzero(_strongest(todo, attempts) if best is None else todo)
             is_nearest = k % 2 == 0 or best is not None
             if is_nearest:
                 state = int(states[np.argmin(depth[states])])
@@ -264,7 +275,7 @@ class _HorizonProbe:
                 return state
             else:
                 best = state
-                todo &= tried & (depth < depth[state])
+                todo &= is_strong & (depth < depth[state])
         return best
 
     def _try_to_clear(self, state: int) -> BoolArray | None:

@@ -37,7 +37,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 
 _GRACE_SECONDS = 0.5
-"""Time allowed for simplification after the deadline or Ctrl-C."""
+"""Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
 
 
 def simplify_traces(
@@ -58,54 +58,85 @@ def simplify_traces(
         return replace(result, verdicts=tuple(run.verdicts[0] for run in simplified))
 
     result, diagnoses = _shrink_all(result, explain, deadline, may_search)
-    chosen = select_properties(result.model, [verdict.property for verdict in result.verdicts])
-    states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
-    temporal = {prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in chosen.temporal}
+    return _Presentation(result, diagnoses, explain, deadline).prepare()
 
-    def reorder(verdict: Verdict) -> Verdict:
+
+class _Presentation:
+    """The passes over the counterexamples of one model, after they are shrunk.
+
+    Each pass covers all verdicts before the next begins, so that one slow explanation cannot leave the other runs
+    unordered. A pass that runs out of time leaves its verdict as it was.
+    """
+
+    def __init__(
+        self,
+        result: Run,
+        diagnoses: Mapping[str, Diagnosis],
+        explain: Collection[str] | None,
+        deadline: Deadline | None,
+    ) -> None:
+        self._result = result
+        self._diagnoses = diagnoses
+        self._deadline = deadline
+        names = [verdict.property for verdict in result.verdicts]
+        self._to_explain = names if explain is None else explain
+
+        self._selection = select_properties(result.model, names)
+        self._states = {prop.name: prop for prop in self._selection.states if not prop.is_about_steps}
+        self._temporal = {
+            prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in self._selection.temporal
+        }
+        self._successors: dict[State, list[StepOutcome]] = {}
+        self._limit = _time_limit(result, deadline)
+
+    def prepare(self) -> Run:
+        result = self._result
+        verdicts = [_denormalize(self._in_time(self._reordered, verdict)) for verdict in result.verdicts]
+        verdicts = [self._described(verdict) for verdict in verdicts]
+
+        if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
+            self._limit = _time_limit(result, self._deadline)
+        verdicts = [self._in_time(partial(_add_false_parts, self._selection.states), verdict) for verdict in verdicts]
+        return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or self._limit.is_interrupted)
+
+    def _in_time(self, change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
+        with _attempt(self._result.model, None if self._deadline is None else self._limit):
+            return change(verdict)
+        return verdict  # the time has ended
+
+    def _reordered(self, verdict: Verdict) -> Verdict:
         if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
             return verdict
         if verdict.beyond:  # The proof that a loop repeats holds for one order of its steps.
             return verdict
-        if len(verdict.trace) > Replayer.of(result.model).max_reordered_steps:
+        if len(verdict.trace) > Replayer.of(self._result.model).max_reordered_steps:
             return verdict
-        if verdict.property in states:
-            return _reorder_safety(verdict, verdict.trace, states[verdict.property])
-        if verdict.property in temporal:
-            return _reorder_lasso(verdict, verdict.trace, *temporal[verdict.property])
+        if verdict.property in self._states:
+            return _reorder_safety(verdict, verdict.trace, self._states[verdict.property])
+        if verdict.property in self._temporal:
+            return _reorder_lasso(verdict, verdict.trace, *self._temporal[verdict.property])
         return verdict
 
-    targets = states | {name: formula for name, (_, formula) in temporal.items()}
-    targets = {name: target for name, target in targets.items() if explain is None or name in explain}
-    limit = _time_limit(result, deadline)
+    def _described(self, verdict: Verdict) -> Verdict:
+        if verdict.property in self._to_explain:
+            verdict = self._with_diagnosis(self._in_time(self._explained, verdict))
+        return _with_shown_reason(verdict, self._states, self._temporal)
 
-    def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
-        with _attempt(result.model, None if deadline is None else limit):
-            return change(verdict)
-        return verdict  # the time has ended
+    def _explained(self, verdict: Verdict) -> Verdict:
+        target: Property | Formula | None = self._states.get(verdict.property)
+        if verdict.property in self._temporal:
+            _, target = self._temporal[verdict.property]
 
-    def explained(verdict: Verdict) -> Verdict:
-        target = targets.get(verdict.property)
-        diagnosis = diagnoses.get(verdict.property, Diagnosis())
-        if diagnosis.model is not None:  # the new run needs larger sizes
+        diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
+        if diagnosis.model is not None:  # the shrunk run needs larger sizes, for which the cache is not valid
             return _add_explanation(verdict, target, diagnosis.model, {}, diagnosis.needless)
-        return _add_explanation(verdict, target, result.model, cache, diagnosis.needless)
+        return _add_explanation(verdict, target, self._result.model, self._successors, diagnosis.needless)
 
-    def completed(verdict: Verdict) -> Verdict:
-        if explain is not None and verdict.property not in explain:
-            return verdict
-        diagnosis = diagnoses.get(verdict.property)
+    def _with_diagnosis(self, verdict: Verdict) -> Verdict:
+        diagnosis = self._diagnoses.get(verdict.property)
         timers = _describe_timers(verdict, diagnosis or Diagnosis())
         verdict = replace(verdict, why=f"{verdict.why} {timers}".strip())
         return verdict if diagnosis is None else replace(verdict, why=diagnosis.complete(verdict))
-
-    cache: dict[State, list[StepOutcome]] = {}
-    verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
-    verdicts = [_with_shown_reason(completed(in_time(explained, verdict)), states, temporal) for verdict in verdicts]
-    if not limit.is_interrupted:  # false parts take little time, and explanations may have used up all
-        limit = _time_limit(result, deadline)
-    verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
-    return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 
 
 def _describe_timers(verdict: Verdict, diagnosis: Diagnosis) -> str:
@@ -128,7 +159,7 @@ def _shrink_all(
         return result, {}
 
     from conclave.checking.shrinking.smallest import shrink
-    from conclave.checking.shrinking.variants import VariantSearch
+    from conclave.checking.shrinking.variant_search import VariantSearch
 
     limit = _time_limit(result, deadline)
     seconds = math.inf if limit.remaining is None else max(limit.remaining / 2 - _GRACE_SECONDS, 0)

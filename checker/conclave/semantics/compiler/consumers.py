@@ -1,15 +1,20 @@
 """Operations that consume an iterator lazily: ``in``, ``+=``, and the methods of lists, sets and dicts.
 
 A generator may read the collection that it fills, change the state, or raise an exception. Each operation therefore
-takes elements exactly when Python does, and stops where Python stops.
+takes elements exactly when Python does, and stops where Python stops. Making a list first would be simpler, but wrong:
+``seen.extend(x for x in xs if x not in seen)`` would keep duplicates.
+
+Execution is symbolic, so each element comes with the condition under which it is present, and "stops" means that the
+later elements are produced only under the condition that no earlier one has decided the result.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import permutations
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.language.data.values import STOP_WHEN_COVERED
 from conclave.semantics.compiler import dicts
@@ -37,48 +42,67 @@ def consuming_method(evaluator: Evaluator, callee: Any) -> str | None:
 
 
 def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequence[Any], node: Node) -> Any:
+    """Call a method for which ``consuming_method`` has returned ``name``."""
     receiver = evaluator.map_cases(callee, lambda method: method.receiver, node)
+    methods = _Methods(evaluator, callee, node)
+    if name in _FILLING:
+        for argument in arguments:
+            fill(evaluator, receiver, argument, partial(methods.call, name), node)
+        return NONE
 
-    def call(name: str, *collections: Any) -> Any:
+    before = methods.snapshot()
+    collections: list[Any] = []
+    for argument in arguments:
+        collections.append(methods.consume(name, argument, collections) if is_iterator(argument) else argument)
+
+    if methods.snapshot() != before:
+        problem = f"in {node.text}, a generator changes the set whose method consumes it"
+        raise node.refuse(problem, "make a list of the generator on a line of its own: list(...)")
+    return methods.call(name, *collections)
+
+
+class _Methods(NamedTuple):
+    """The methods of the object to which ``callee`` is bound. Which object that is may depend on the state."""
+
+    evaluator: Evaluator
+    callee: Any
+    node: Node
+
+    def call(self, name: str, *collections: Any) -> Any:
+        evaluator, callee, node = self
         return evaluator.map_cases(
             callee, lambda method: evaluator.apply(replace(method, name=name), collections, {}, node), node
         )
 
-    if name in _FILLING:
-        for argument in arguments:
-            fill(evaluator, receiver, argument, lambda elements: call(name, elements), node)
-        return NONE
+    def snapshot(self) -> list[Any]:
+        evaluator, callee, node = self
+        return [evaluator.snapshot(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
 
-    collections: list[Any] = []
-
-    def is_decided(taken: Aggregate) -> Expr:
+    def consume(self, name: str, iterator: Any, earlier_arguments: Sequence[Any]) -> Any:
+        """Return the elements that the method ``name`` takes from an iterator."""
         if name in ("isdisjoint", "issuperset"):
-            latest = taken.with_entries(taken.entries(evaluator.terms)[-1:])
-            return evaluator.terms.not_(evaluator.truth(call(name, latest), node))
+            is_decided = partial(self._is_refuted, name)
+        elif name in STOP_WHEN_COVERED:
+            is_decided = partial(self._is_covered, earlier_arguments)
+        else:
+            return to_list(self.evaluator, iterator, self.node)
+        taken, _ = _take_until(self.evaluator, iterator, is_decided, self.node)
+        return taken
 
-        remaining = call("intersection", *collections)
+    def _is_refuted(self, name: str, taken: Aggregate) -> Expr:
+        """A test of all elements stops at the first one that fails it."""
+        terms = self.evaluator.terms
+        latest = taken.with_entries(taken.entries(terms)[-1:])
+        return terms.not_(self.evaluator.truth(self.call(name, latest), self.node))
+
+    def _is_covered(self, earlier_arguments: Sequence[Any], taken: Aggregate) -> Expr:
+        """An intersection stops once it has seen all elements that are left of the set, unless there are none."""
+        evaluator, _, node = self
+        remaining = self.call("intersection", *earlier_arguments)
         is_covered = evaluator.map_cases(
             remaining, lambda case: evaluator.apply(Method("issubset", case), [taken], {}, node), node
         )
         return evaluator.terms.and_(evaluator.truth(remaining, node), evaluator.truth(is_covered, node))
-
-    def content() -> list[Any]:
-        return [evaluator.snapshot(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
-
-    before = content()
-    stops_early = name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
-    for argument in arguments:
-        if is_iterator(argument):
-            if stops_early:
-                argument, _ = _take_until(evaluator, argument, is_decided, node)
-            else:
-                argument = to_list(evaluator, argument, node)
-        collections.append(argument)
-
-    if content() != before:
-        problem = f"in {node.text}, a generator changes the set whose method consumes it"
-        raise node.refuse(problem, "make a list of the generator on a line of its own: list(...)")
-    return call(name, *collections)
 
 
 def occurs_in(evaluator: Evaluator, element: Any, iterator: Any, node: Node) -> Expr:
@@ -120,7 +144,7 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     context = evaluator.context
     writes = 0
     entries: list[tuple[Any, Expr]] = []
-    iterations: list[tuple[Footprint, Footprint]] = []
+    iterations: list[tuple[Footprint, Footprint]] = []  # for each element, what producing it and adding it touch
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal writes

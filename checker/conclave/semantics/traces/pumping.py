@@ -6,15 +6,11 @@ guides the search for sizes; the only verdict that can depend on it is *unknown*
 
 from __future__ import annotations
 
-import ast
-import linecache
-import sys
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from types import FrameType, FunctionType
-from typing import Any
+from itertools import pairwise
+from types import FunctionType
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.language.classes.bytecode import reachable_functions
@@ -32,29 +28,38 @@ from conclave.language.data.sizes import (
     with_large_sizes,
 )
 from conclave.language.data.types import Plain, Type
-from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file, is_environment_file
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.growing_operands import Increase, OperandTracer
 from conclave.semantics.traces.trace import Trace
 
-PUMP_ITERATIONS = 100
-"""Number of iterations after which a loop is extrapolated."""
-_MAX_LENGTH = 5000
-"""Collections are extrapolated up to this length. Each step copies them, so much longer ones would take seconds."""
-_INT_BITS = 30
-_MIN_ITERATIONS = 8
-"""Number of iterations that suffices if the loop overflows even the large sizes."""
-_SUFFIX_STEPS = 48
-"""Length of the run's suffix that is searched for a loop."""
-_STEP_BUDGET = 6000
-"""Total number of steps that the search may execute."""
+# A pump that is missed costs searches with ever larger sizes. A false one makes a finite model unknown, which
+# ``tests/checking/sizes/test_distant_limits.py`` guards against. No benchmark measures these values.
 
-_STATEMENTS = (ast.Assign, ast.AugAssign, ast.AnnAssign, ast.Expr, ast.Return)
-_CONDITIONAL = (ast.IfExp, ast.BoolOp, ast.Compare, ast.Lambda)
-"""Operands inside these nodes may be undefined before the statement, or are not stored."""
-_ARITHMETIC = (ast.Add, ast.Sub, ast.Mult)
-_PURE_FUNCTIONS = ("max", "min", "len", "abs", "sum", "values")
+PUMP_ITERATIONS = 100
+"""A loop is executed this often before it is extrapolated. With less, more loops that end are taken for pumps."""
+_MIN_ITERATIONS = 8
+"""This many suffice if the loop overflows even the large sizes, as one that doubles a number does."""
+_MAX_LENGTH = 5000
+_INT_BITS = 30
+"""The large sizes. Each step copies the collections, so much longer ones would take seconds."""
+_SUFFIX_STEPS = 48
+"""Loops are sought in this many last steps of the run. Longer loops are missed; the segments grow with its square."""
+_STEP_BUDGET = 6000
+"""The search tries no further loop after this many steps. More delays every model that just needs larger sizes."""
+
+
+class _Part(NamedTuple):
+    """A part of the state that has an open size. ``is_element``: it is inside a collection, as a message is."""
+
+    size: Size
+    path: str
+    is_element: bool
+
+
+_Usage = dict[_Part, int]
+"""How much of its size each part uses."""
 
 
 @dataclass(frozen=True)
@@ -93,9 +98,8 @@ def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
         return PumpingResult()
     if not overflow.size.is_open:
         model = resized(model, {overflow.size.name: overflow.needed})
-    return _PumpSearch(with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, _INT_BITS)).search(
-        trace, overflow.size.name
-    )
+    large = with_large_sizes(model, _MAX_LENGTH + INTERPRETER_CAPACITY, _INT_BITS)
+    return _PumpSearch(large).search(trace, overflow.size.name)
 
 
 class _PumpSearch:
@@ -125,25 +129,29 @@ class _PumpSearch:
                 if self._steps_left <= 0 or not any(size.name == name for size in _grown(used[start], used[end])):
                     continue
                 loop = tuple(steps[start:end])
-                grown = self._repeat(states[end], loop)
-                if not grown:
-                    continue
-
-                size = min(grown, key=lambda s: bool(s.keyword))  # a number may bound all else
-                path = grown[size]
-                raising = [k for k in range(start, end) if _causes_growth(used[k], used[k + 1], size, path)]
-                rules = [self._rules[steps[k].rule] for k in raising or [start]]
-                self._result.pump = Pump(
-                    prefix=tuple(steps[:start]),
-                    loop=loop,
-                    size=size,
-                    path=path,
-                    rule=min(rules, key=lambda rule: bool(rule.network)),
-                    increases=() if size.keyword else self._increases(states[start], loop),
-                    overtaken=self._overtaken(states[end], loop),
-                )
-                return self._result
+                if grown := self._repeat(states[end], loop):
+                    self._result.pump = self._pump(tuple(steps[:start]), loop, states[start : end + 1], grown)
+                    return self._result
         return self._result
+
+    def _pump(
+        self, prefix: tuple[Step, ...], loop: tuple[Step, ...], states: Sequence[State], grown: dict[Size, _Part]
+    ) -> Pump:
+        """Choose the part and the rule to blame. ``states`` are those of one iteration, with both of its ends."""
+        # A number comes before a collection, since a bound on it may bound all else.
+        part = min(grown.values(), key=lambda part: bool(part.size.keyword))
+        changes = zip(loop, pairwise(map(self._usage, states)), strict=True)
+        causes = [step for step, (before, after) in changes if _causes_growth(before, after, part)]
+        rules = [self._rules[step.rule] for step in causes or loop[:1]]
+        return Pump(
+            prefix=prefix,
+            loop=loop,
+            size=part.size,
+            path=part.path,
+            rule=min(rules, key=lambda rule: bool(rule.network)),
+            increases=() if part.size.keyword else self._increases(states[0], loop),
+            overtaken=self._overtaken(states[-1], loop),
+        )
 
     def _overtaken(self, state: State, loop: Sequence[Step]) -> tuple[str, ...]:
         timing = self._interpreter.timing
@@ -151,7 +159,7 @@ class _PumpSearch:
         running = timing.running_timeouts(state) if timing else []
         return tuple(dict.fromkeys(step.rule for step in running if step.rule not in taken))
 
-    def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, str]:
+    def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, _Part]:
         """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""
         states = [state]
         try:
@@ -210,8 +218,10 @@ class _PumpSearch:
         used = self._usage(before)
         now = self._usage(state)
         rates = {key: number - used.get(key, 0) for key, number in now.items() if number > used.get(key, 0)}
+
+        # ``far`` and ``near`` count iterations: until a number fills half its size, and until a part meets a constant.
         room = open_sizes(self._model).get(Size(INT_SIZE), 0) // 2
-        far = min((room // rate for (size, _), rate in rates.items() if not size.keyword), default=_MAX_LENGTH)
+        far = min((room // rate for part, rate in rates.items() if not part.size.keyword), default=_MAX_LENGTH)
         constants = self._constants(loop)
         longest = min(INTERPRETER_CAPACITY + 4 * max(constants, default=0), _MAX_LENGTH)  # past a multiple, too
         near = {(constant - now[key]) // rate for constant in constants for key, rate in rates.items()}
@@ -246,18 +256,18 @@ class _PumpSearch:
             values += (self._model.parameters.get(name, getattr(cls, name, None)) for name in names)
         return {abs(value) for value in values if type(value) is int}
 
-    def _usage(self, state: State) -> dict[tuple[Size, str], int]:
+    def _usage(self, state: State) -> _Usage:
         """Return how much of each open size each part of a state uses."""
-        used: dict[tuple[Size, str], int] = {}
+        used: _Usage = {}
         for (name, typ), value in zip(self._model.variables.items(), state, strict=True):
-            for size, path, number in _size_usage(typ, value, name):
-                used[size, path] = max(number, used.get((size, path), 0))
+            for part, number in _size_usage(typ, value, name):
+                used[part] = max(number, used.get(part, 0))
         return used
 
     def _record_usage(self, state: State) -> None:
         needed = self._result.needed
-        for (size, _), number in self._usage(state).items():
-            needed[size.name] = max(number, needed.get(size.name, 0))
+        for part, number in self._usage(state).items():
+            needed[part.size.name] = max(number, needed.get(part.size.name, 0))
 
     def _bounded_part(self, state: State) -> list[Plain]:
         return [
@@ -265,22 +275,20 @@ class _PumpSearch:
         ]
 
 
-def _grown(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int]) -> dict[Size, str]:
+def _grown(before: _Usage, after: _Usage) -> dict[Size, _Part]:
     """Return, for each size, the first part of the state whose usage grew. Variables precede messages."""
-    grown: dict[Size, str] = {}
-    for (size, path), number in sorted(after.items(), key=lambda item: item[0][1].startswith("an element")):
-        if number > before.get((size, path), 0):
-            grown.setdefault(size, path)
+    grown: dict[Size, _Part] = {}
+    for part in sorted(after, key=lambda part: part.is_element):
+        if after[part] > before.get(part, 0):
+            grown.setdefault(part.size, part)
     return grown
 
 
-def _causes_growth(
-    before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, path: str
-) -> bool:
+def _causes_growth(before: _Usage, after: _Usage, part: _Part) -> bool:
     """Return whether a step enlarges this collection; for numbers, any growth counts, since they get copied."""
-    if size.keyword:
-        return after.get((size, path), 0) > before.get((size, path), 0)
-    return size in _grown(before, after)
+    if part.size.keyword:
+        return after.get(part, 0) > before.get(part, 0)
+    return part.size in _grown(before, after)
 
 
 def _is_open(typ: Type) -> bool:
@@ -307,17 +315,19 @@ def parts_of(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain,
     return []
 
 
-def _size_usage(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, int]]:
+def _size_usage(typ: Any, value: Plain, path: str, is_element: bool = False) -> Iterator[tuple[_Part, int]]:
     if _is_open(typ) and isinstance(typ, types.IntType):
         if value < 0:
-            yield Size(NEGATIVE_INT_SIZE), path, -value
+            yield _Part(Size(NEGATIVE_INT_SIZE), path, is_element), -value
         else:
-            yield Size(INT_SIZE), path, value + 1
+            yield _Part(Size(INT_SIZE), path, is_element), value + 1
     elif _is_open(typ):
-        yield typ.bound, path, len(value)
+        yield _Part(typ.bound, path, is_element), len(value)
         value = dict.fromkeys(value)  # an extrapolated collection has thousands of equal elements
+
+    is_collection = isinstance(typ, SentSetType | types.FifoType | types.BagType | types.SetType)
     for part in parts_of(typ, value, path):
-        yield from _size_usage(*part)
+        yield from _size_usage(*part, is_element or is_collection)
 
 
 def _without_open_parts(typ: Type, value: Plain) -> Plain:
@@ -339,86 +349,3 @@ def _extrapolate(typ: Type, old: Plain, new: Plain, times: int, longest: int) ->
     pairs = zip(before, after, strict=True)
     parts = tuple(_extrapolate(part, x, y, times, longest) for (part, x, _), (_, y, _) in pairs)
     return parts[0] if isinstance(typ, types.OptionalType) else parts
-
-
-@dataclass(frozen=True)
-class Increase:
-    """A growing operand: the expression ``number`` in ``line`` of ``function``, whose earliest value is ``first``."""
-
-    function: str
-    line: int
-    number: str
-    first: int
-    is_falling: bool
-
-
-class OperandTracer:
-    """Records the operands of sums, differences and products in each iteration of a loop of steps."""
-
-    def __init__(self) -> None:
-        self._operands: dict[str, dict[int, list[tuple[int, str]]]] = {}
-        self._iterations: list[dict[tuple[str, int, str], list[int]]] = []
-
-    @contextmanager
-    def iteration(self) -> Iterator[None]:
-        """Trace the steps taken within the block as one iteration."""
-        self._iterations.append(defaultdict(list))
-        previous = sys.gettrace()
-        sys.settrace(self._trace)
-        try:
-            yield
-        finally:
-            sys.settrace(previous)
-
-    def increases(self) -> tuple[Increase, ...]:
-        """Return, in execution order, the operands whose magnitude grew from the middle iteration to the last."""
-        middle = self._iterations[len(self._iterations) // 2]
-        increases = []
-        for key, values in self._iterations[-1].items():
-            last = max(values, key=abs)
-            if key in middle and abs(last) > max(map(abs, middle[key])):
-                first = next(seen[key][0] for seen in self._iterations if key in seen)
-                increases.append(Increase(*key, first, last < 0))
-        return tuple(increases)
-
-    def _trace(self, frame: FrameType, event: str, _: object) -> Any:
-        file = frame.f_code.co_filename
-        if is_checker_file(file) or is_environment_file(file) or file.startswith(LIBRARY_DIRS):
-            return None
-        if file not in self._operands:
-            self._operands[file] = _operands_by_line("".join(linecache.getlines(file, frame.f_globals)))
-        if event == "line" and frame.f_code.co_name.isidentifier():
-            for line, operand in self._operands[file].get(frame.f_lineno, ()):
-                with suppress(Exception):  # Comprehension variables are unbound here.
-                    value = eval(operand, frame.f_globals | dict(frame.f_locals))
-                    if type(value) is int:
-                        self._iterations[-1][frame.f_code.co_name, line, operand].append(value)
-        return self._trace
-
-
-def _operands_by_line(source: str) -> dict[int, list[tuple[int, str]]]:
-    """Map each line to the operands of its statement, each paired with the statement's first line."""
-    by_line = {}
-    with suppress(SyntaxError):
-        for statement in ast.walk(ast.parse(source)):
-            if isinstance(statement, _STATEMENTS):
-                operands = [(statement.lineno, ast.unparse(expr)) for expr in _operands(statement) if _is_pure(expr)]
-                for line in range(statement.lineno, (statement.end_lineno or statement.lineno) + 1):
-                    by_line[line] = operands
-    return by_line
-
-
-def _operands(node: ast.AST) -> Iterator[ast.expr]:
-    if isinstance(node, ast.AugAssign) and isinstance(node.op, _ARITHMETIC):
-        yield node.target
-    elif isinstance(node, ast.BinOp) and isinstance(node.op, _ARITHMETIC):
-        yield from (side for side in (node.left, node.right) if not isinstance(side, (ast.BinOp, *_CONDITIONAL)))
-    if not isinstance(node, _CONDITIONAL):
-        for part in ast.iter_child_nodes(node):
-            yield from _operands(part)
-
-
-def _is_pure(node: ast.expr) -> bool:
-    """Return whether the expression can be evaluated again without side effects."""
-    calls = (child.func for child in ast.walk(node) if isinstance(child, ast.Call))
-    return all(ast.unparse(callee).rpartition(".")[2] in _PURE_FUNCTIONS for callee in calls)

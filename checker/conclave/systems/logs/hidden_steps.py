@@ -1,10 +1,17 @@
-"""Hidden steps, which leave no line: steps of the environment, and steps that only send messages.
+"""Hidden steps, which leave no line in a log: steps of the environment, and steps that only send messages.
 
 They change no variable of the algorithm. A node whose log has ended may also have crashed.
+
+Trying every hidden step before every event would be complete, but the search would branch at each line. So this module
+offers only steps that may matter to the next event, and looks ahead in the logs to see which messages are still needed.
+It can therefore miss an explanation, but not invent one: the interpreter takes each step.
+
+Throughout, ``positions`` has for each log the index of its first event that is not yet matched.
 """
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from enum import Enum, auto
 from functools import partial
 from itertools import chain
 
@@ -19,7 +26,14 @@ from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.step_matcher import StepMatcher
 
 MAX_HIDDEN_SENDS = 2
-"""Maximum number of hidden sending steps before an event. For faults, one is enough."""
+"""The hidden sending steps before an event. With less, valid logs stay unexplained; the paths grow exponentially."""
+
+
+class HiddenKind(Enum):
+    """In the order in which the search tries them: an explanation without a fault is the more plausible."""
+
+    SEND = auto()
+    ENVIRONMENT = auto()
 
 
 @dataclass(frozen=True)
@@ -52,8 +66,10 @@ class HiddenSteps:
         shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
         self.environment = frozenset(k for k, name in enumerate(model.variables) if name in shared)
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
+        """The indices in a state of the variables that hidden steps may change."""
         self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Timing.TICK}
         self.faults -= {"crash", "restart"}
+        """The rules of the environment that leave no line, with repairs and ticks."""
 
         named = {event.step for log in self.logs for event in log}
         self.silent_rules = {rule.name for rule in model.rules if rule.network is None} - named - shared
@@ -68,7 +84,10 @@ class HiddenSteps:
         self._event_indexes = [self._index(log) for log in self.logs]
 
     def _index(self, log: Sequence[Event]) -> dict[object, dict[str, int]]:
-        """Index the last event of each shape by a counter in its message, such as the term, or else by None."""
+        """Index the last event of each shape by a counter in its message, such as the term, or else by None.
+
+        Without this, each message in transit would be compared with the whole log of its receiver.
+        """
         index: dict[object, dict[str, int]] = {}
         for position, event in enumerate(log):
             logged = event.message.items() if isinstance(event.message, dict) else ()
@@ -77,19 +96,25 @@ class HiddenSteps:
             index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = position
         return index
 
-    def paths(self, start: HiddenPath, event: Event, positions: Sequence[int], faults: bool) -> Iterator[HiddenPath]:
-        """Yield hidden paths that may precede ``event``, shortest first, beginning with ``start`` itself.
-
-        If ``faults``, they consist of steps of the environment, otherwise of steps that send messages.
-        """
+    def paths(
+        self, start: HiddenPath, event: Event, positions: Sequence[int], kind: HiddenKind
+    ) -> Iterator[HiddenPath]:
+        """Yield hidden paths that may precede ``event``, shortest first, beginning with ``start`` itself."""
         yield start
+
+        if kind is HiddenKind.SEND:
+            steps = list(self._relevant_sends(event))
+            max_length = MAX_HIDDEN_SENDS
+        else:
+            steps = list(self._relevant_faults(event, positions))
+            max_length = 1
 
         visited = {start[1]}
         level = [start]
-        for _ in range(1 if faults else MAX_HIDDEN_SENDS):
+        for _ in range(max_length):
             next_level: list[HiddenPath] = []
             for moves, before in level:
-                for step in self._relevant_steps(event, positions, faults):
+                for step in steps:
                     move = self._take(before, step, self.environment | self.links)
                     if move and move.after not in visited:
                         visited.add(move.after)
@@ -97,32 +122,36 @@ class HiddenSteps:
                         yield next_level[-1]
             level = next_level
 
-    def _relevant_steps(self, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
-        """Yield the steps that may affect ``event``: global ones, and those of its node or its sender."""
+    def _relevant_sends(self, event: Event) -> Iterator[Step]:
+        """Yield the silent steps that may send the message of ``event``."""
+        for step in self.matcher.local_steps:
+            is_silent = step.rule in self.silent_rules and step.rule not in self.faults and step.rule != "crash"
+            if is_silent and self.matcher.may_receive(event) and self._may_concern(step, event):
+                yield step
+
+    def _relevant_faults(self, event: Event, positions: Sequence[int]) -> Iterator[Step]:
+        """Yield the steps of the environment that may enable ``event``: at its node, global, or a crash."""
         names = self.matcher.names.nodes
-        ended = {names[log[-1].node] for log, done in zip(self.logs, progress, strict=True) if log and done == len(log)}
-        node = names[event.node]
-        involved = {node, node if event.sender is None else names[event.sender]}
+        logs = zip(self.logs, positions, strict=True)
+        ended = {names[log[-1].node] for log, position in logs if log and position == len(log)}
+        has_message = isinstance(event.message, dict)
         for step in self.matcher.local_steps:
             actor = self.matcher.actor(step)
-            if step.rule == "crash":
-                is_relevant = faults and actor in ended
-            elif step.rule in self.faults:
-                is_relevant = faults and (actor == node or (actor is None and not isinstance(event.message, dict)))
-            else:
-                may_send = not faults and step.rule in self.silent_rules and self.matcher.may_receive(event)
-                is_relevant = may_send and (event.sender is None or actor in involved)
-            if is_relevant:
+            is_near = actor == names[event.node] or (actor is None and not has_message)
+            if (step.rule in self.faults and is_near) or (step.rule == "crash" and actor in ended):
                 yield step
+
+    def _may_concern(self, step: Step, event: Event) -> bool:
+        """Return whether the event's node or its sender takes the step. A sender that is not logged may be any node."""
+        names = self.matcher.names.nodes
+        return event.sender is None or self.matcher.actor(step) in (names[event.node], names[event.sender])
 
     def missing(self, state: State, event: Event) -> Iterator[HiddenPath]:
         """Yield steps whose lines may be missing, of the event's node or of its sender."""
-        names = self.matcher.names.nodes
         receipts = [rule for rule in self.matcher.model.rules if rule.kind is RuleKind.RECEIVE]
         for step in chain(self.matcher.local_steps, self.matcher.interpreter.steps(state, receipts)):
-            actor = self.matcher.actor(step)
-            is_relevant = event.sender is None or actor in (names[event.node], names[event.sender])
-            if actor is None or not is_relevant or step.rule in self.faults or step.rule in ("crash", "restart"):
+            is_fault = step.rule in self.faults or step.rule in ("crash", "restart")
+            if is_fault or self.matcher.actor(step) is None or not self._may_concern(step, event):
                 continue
             outcome = self.matcher.perform(state, step)
             if outcome is not None and outcome.state is not None and outcome.state != state:
@@ -135,7 +164,7 @@ class HiddenSteps:
             if step.rule in self.silent_rules and self.matcher.actor(step) == self.matcher.names.nodes[event.node]:
                 move = self._take(state, step, self.links)
                 if move and any(self._needs_copy(message, 0, state, positions) for message in move.outcome.sent):
-                    moves = [*moves, move]
+                    moves.append(move)
                     state = move.after
         return moves, state
 
@@ -153,7 +182,7 @@ class HiddenSteps:
 
             is_needed = matches and self._needs_copy(message, 1, state, positions)
             if is_needed and (move := self._take(state, step, self.environment | self.links)):
-                moves = [*moves, move]
+                moves.append(move)
                 state = move.after
         return moves, state
 
@@ -176,7 +205,7 @@ class HiddenSteps:
             rule = self.matcher.rules[step.rule]
             is_repair = rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK
             if is_repair and (move := self._take(state, step, self.environment)):
-                taken = [*taken, move]
+                taken.append(move)
                 state = move.after
         return taken, state
 
@@ -200,7 +229,7 @@ class HiddenSteps:
             move = next(filter(None, (self._take(state, s, self.environment | self.links) for s in unneeded)), None)
             if move is None:
                 return taken, state
-            taken = [*taken, move]
+            taken.append(move)
             state = move.after
 
     def is_needed(self, message: Message, positions: Sequence[int]) -> bool:

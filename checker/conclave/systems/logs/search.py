@@ -17,7 +17,7 @@ from math import inf
 from conclave.language.model import State
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
-from conclave.systems.logs.hidden_steps import HiddenSteps, MatchedStep
+from conclave.systems.logs.hidden_steps import HiddenKind, HiddenSteps, MatchedStep
 from conclave.systems.logs.sent_messages import SentMessages
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 
@@ -211,9 +211,9 @@ class TraceSearch:
             earliest = pending[:1] if pending[0][1].time else pending
             for k, event in earliest:
                 yield self._match(point, k, event, *lost)
-        for faults, (k, event) in product((False, True), pending):
+        for kind, (k, event) in product(HiddenKind, pending):
             sends = [] if is_greedy else [self.hidden.send_ahead(point.state, event, point.positions)]
-            prefixes = chain(sends, self.hidden.paths(lost, event, point.positions, faults))
+            prefixes = chain(sends, self.hidden.paths(lost, event, point.positions, kind))
             yield (after for moves, state in prefixes for after in self._match(point, k, event, moves, state))
 
     def _glued_can_follow(self, point: SearchPoint, k: int, event: Event) -> bool:

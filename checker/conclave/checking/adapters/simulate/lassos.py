@@ -32,12 +32,18 @@ if TYPE_CHECKING:
 
 _CACHED_POSITIONS = 20_000
 _CACHED_LOOPS = 1_000
+"""Random runs often end in the same loops. Smaller caches save memory, but fewer runs are then searched."""
 _CACHED_COST = 0.25
 _EVALUATED_COST = 10
 _OBSERVED_COST = 100
 _FAIRNESS_COST = 1_000
-"""The work for a position in native steps: to visit it, and for the formula, its atoms and its enabled steps."""
+"""The work for a position in native steps: to visit it, and for the formula, its atoms and its enabled steps.
+
+They stand in for a clock, so that a seed gives the same result on every machine. If they are too low, the search for
+lassos slows the runs; if too high, it skips more of them. No benchmark measures them.
+"""
 _SHRINKING_STEPS = 20_000
+"""Limits the work on shortening a lasso. With less, counterexamples are longer."""
 
 
 class _Lasso(NamedTuple):

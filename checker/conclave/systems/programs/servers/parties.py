@@ -1,4 +1,9 @@
-"""What the servers of a configuration mean for its programs, and the hint that one is missing."""
+"""Connects programs to the servers that their class declares as parties, such as ``Party(actor=RedisServer)``.
+
+A program finds its server as it would in production: by a port, by variables of the environment, or by files such as
+credentials. This module collects those from the servers' classes. Host names differ from one deployment to the next,
+so a server answers on its port at every host, and the program needs no change.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -15,6 +20,7 @@ _WELL_KNOWN = {
     6379: ("redis", "RedisServer"),
     8001: ("kubernetes", "KubernetesServer"),
 }
+"""By default port, the title and the class of each server that Conclave has."""
 _PORTS = range(1, 65536)
 
 
@@ -23,7 +29,10 @@ def servers_of(config: ActorConfig) -> list[type[Server]]:
 
 
 def addresses_of(config: ActorConfig, me: int, any_host: str) -> list[tuple[str, int]]:
-    """Return the hosts and ports at which a server listens."""
+    """Return the hosts and ports at which the server ``me`` listens.
+
+    The members of a group listen on consecutive ports. Only the first has the further ``addresses`` of their class.
+    """
     cls = config.classes[me]
     assert issubclass(cls, Server)
     port = getattr(cls, "port", None)
@@ -31,14 +40,23 @@ def addresses_of(config: ActorConfig, me: int, any_host: str) -> list[tuple[str,
         remedy = "write its number in the class, as in: port = 8500"
         raise ModelMistake(f"the server {cls.__name__} has no port", remedy, class_position(cls))
 
-    groups = (config.values[name] for name in config.parties)
-    first = next((group[0] for group in groups if isinstance(group, range) and me in group), me)
-    if me != first and cls.is_replicated:
+    index = _index_in_group(config, me)
+    if index == 0:
+        return [(any_host, port), *cls.addresses]
+    if cls.is_replicated:
         problem = f"{cls.__name__} stands for the whole service, and the members of a group would share no data"
-        raise ModelMistake(
-            problem, "leave count= out: all hosts lead to the one party", class_position(config.classes[0])
-        )
-    return [(any_host, port + me - first), *(cls.addresses if me == first else ())]
+        remedy = "leave count= out: all hosts lead to the one party"
+        raise ModelMistake(problem, remedy, class_position(config.classes[0]))
+    return [(any_host, port + index)]
+
+
+def _index_in_group(config: ActorConfig, me: int) -> int:
+    """A party with ``count=`` is a range of processes. Any other is a group of one."""
+    for name in config.parties:
+        members = config.values[name]
+        if isinstance(members, range) and me in members:
+            return members.index(me)
+    return 0
 
 
 def environment_of(config: ActorConfig, node: int) -> dict[str, str]:

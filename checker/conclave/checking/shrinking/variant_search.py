@@ -1,0 +1,77 @@
+"""Small searches of a model with fewer faults, which show whether a counterexample needs all of its own."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from conclave.base.deadline import Deadline, GaveUp, interruptible
+from conclave.base.errors import ConclaveError
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.run_engine import dispatch
+from conclave.checking.shrinking.variants import Variant
+from conclave.language.model import Model
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.simulation_options import RUNS
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Verdict
+
+# The user waits for these searches although the verdict is known. With lower limits, more counterexamples keep a
+# needless fault; no verdict changes. They count work, so that machines agree on the run. No benchmark measures them.
+
+_MAX_SEARCHES = 8
+_MAX_STATES = 200_000
+_MAX_STATES_OF_ACTORS = 5_000
+_MEMORY = 256 << 20
+_RUNS = 1_000
+_MAX_SECONDS = 30.0
+"""The counts above bound the work. This limit is for actors with slow steps, and for models that compile slowly."""
+
+
+class VariantSearch:
+    """Searches each variant once, for all of the named properties, in at most ``seconds`` altogether."""
+
+    def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
+        self.model = model
+        self.deadline = Deadline(min(seconds, _MAX_SECONDS))
+        self._names = names
+        self._is_compiled = Traits.of(model).has_compiled_steps
+        self._is_large = False
+        self._results: dict[tuple[Variant, str], Sequence[Verdict]] = {}
+
+    def verdict(self, variant: Variant, name: str, is_smallest: bool = False) -> Verdict | None:
+        """Return the verdict on a property of a variant; None if the limits or the model allow no search.
+
+        Once a variant has had too many states, the others probably do too, and get only random runs. The one that
+        ``is_smallest``, without any fault, is searched all the same.
+        """
+        if is_smallest or not self._is_large or (variant, EXPLORER) in self._results:
+            found = self._ask(variant, EXPLORER, name)
+            if found is None or found.is_final:
+                return found
+            self._is_large = True
+        return self._ask(variant, SIMULATE, name) if self._is_compiled else None
+
+    def _ask(self, variant: Variant, engine: str, name: str) -> Verdict | None:
+        key = variant, engine
+        has_time = self.deadline.remaining != 0 and not self.deadline.is_interrupted
+        if key not in self._results and len(self._results) < _MAX_SEARCHES and has_time:
+            self._results[key] = self._search(variant, engine)
+        return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
+
+    def _search(self, variant: Variant, engine: str) -> Sequence[Verdict]:
+        with suppress(ConclaveError, GaveUp), interruptible(self.deadline):  # a model need not accept the variant
+            request = Request(
+                variant.bind(self.model),
+                properties=self._names,
+                memory=min(default_memory(), _MEMORY),
+                deadline=self.deadline,
+                threads=1,
+                options={RUNS.name: _RUNS} if engine == SIMULATE else {},
+                is_bounded=True,
+                max_states=_MAX_STATES if self._is_compiled else _MAX_STATES_OF_ACTORS,
+            )
+            result = call_on_large_stack(lambda: dispatch(request, engine))
+            self.deadline.is_interrupted |= result.interrupted and self.deadline.remaining != 0
+            return result.verdicts
+        return ()
