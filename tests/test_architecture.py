@@ -1,4 +1,4 @@
-"""Imports point one way, from wing to wing and from package to package, and the map and the guides are true."""
+"""Imports point one way, from layer to layer and from package to package, and the map and the guides are true."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ import conclave
 TOP = Path(__file__).parent.parent
 PACKAGE = Path(conclave.__file__).parent
 
-WINGS = {
+LAYERS = {
     "base": "",
     "language": "",
     "semantics": "frontend interpreter traces results requests transitions compiler native",
@@ -31,8 +31,8 @@ WINGS = {
 
 PACKAGES = [
     package
-    for wing, parts in WINGS.items()
-    for package in [f"{wing}/{part}" for part in parts.split()] + [wing] * (not parts or wing == "command")
+    for layer, parts in LAYERS.items()
+    for package in [f"{layer}/{part}" for part in parts.split()] + [layer] * (not parts or layer == "command")
 ]
 CORE = ("base", "language", "semantics", "engines", "checking")
 
@@ -163,7 +163,7 @@ def files_below(*folders: str) -> list[Module]:
 
 def test_every_module_has_a_place_in_the_order() -> None:
     placeless = {modules()[name].file for name in modules() if rank_of(name) is None}
-    placeless -= {f"{wing}/__init__.py" for wing in WINGS}
+    placeless -= {f"{layer}/__init__.py" for layer in LAYERS}
     assert {file for file in placeless if re.split("[/.]", file)[0] not in (*CONTENT, *FRONT_DOORS)} == set()
 
 
@@ -198,41 +198,41 @@ def test_a_listed_circle_for_types_still_exists(circle: tuple[str, str]) -> None
 @pytest.mark.parametrize(
     ("closing", "is_circle"),
     [
-        ("if TYPE_CHECKING:\n    import conclave.wing.high", False),
-        ("if TYPE_CHECKING:\n    import conclave.wing.high\nelse:\n    import conclave.wing.high", True),
-        ("def later():\n    import conclave.wing.high", True),
+        ("if TYPE_CHECKING:\n    import conclave.layer.high", False),
+        ("if TYPE_CHECKING:\n    import conclave.layer.high\nelse:\n    import conclave.layer.high", True),
+        ("def later():\n    import conclave.layer.high", True),
     ],
 )
 def test_a_circle_for_types_excuses_no_import_at_run_time(closing: str, is_circle: bool) -> None:
-    known = dict([module_of("wing/high.py", "from conclave.wing import low"), module_of("wing/low.py", closing)])
-    assert bool(circles_without(known, [("wing.low", "wing.high")])) == is_circle
+    known = dict([module_of("layer/high.py", "from conclave.layer import low"), module_of("layer/low.py", closing)])
+    assert bool(circles_without(known, [("layer.low", "layer.high")])) == is_circle
 
 
-@pytest.mark.parametrize("text", ["'conclave.wing.high' in sys.modules", "GAINED = {'conclave.wing.high': 1}"])
+@pytest.mark.parametrize("text", ["'conclave.layer.high' in sys.modules", "GAINED = {'conclave.layer.high': 1}"])
 def test_a_name_that_is_only_compared_is_no_import(text: str) -> None:
-    assert module_of("wing/low.py", text)[1].imports == set()
+    assert module_of("layer/low.py", text)[1].imports == set()
 
 
 @pytest.mark.parametrize(
     "closing",
     [
-        "def later():\n    from conclave.wing.high import name",
-        "if TYPE_CHECKING:\n    import conclave.wing.high",
-        "import_module('conclave.wing.high').name",
-        "HIGH = 'conclave.wing.high'",
-        "for name in {'conclave.wing.high': 1}:\n    import_module(name)",
+        "def later():\n    from conclave.layer.high import name",
+        "if TYPE_CHECKING:\n    import conclave.layer.high",
+        "import_module('conclave.layer.high').name",
+        "HIGH = 'conclave.layer.high'",
+        "for name in {'conclave.layer.high': 1}:\n    import_module(name)",
         "import_module(f'{__package__}.high')",
-        "import_module(f'conclave.wing.{name}')",
+        "import_module(f'conclave.layer.{name}')",
     ],
 )
 def test_a_circle_is_seen_however_it_is_closed(closing: str) -> None:
-    high = module_of("wing/high.py", "from conclave.wing import low")
-    assert circles_in(graph_of(dict([high, module_of("wing/low.py", "")]))) == []
-    assert circles_in(graph_of(dict([high, module_of("wing/low.py", closing)]))) != []
+    high = module_of("layer/high.py", "from conclave.layer import low")
+    assert circles_in(graph_of(dict([high, module_of("layer/low.py", "")]))) == []
+    assert circles_in(graph_of(dict([high, module_of("layer/low.py", closing)]))) != []
 
 
-def test_the_core_does_not_name_the_wings_above_it() -> None:
-    above = "|".join(wing for wing in WINGS if wing not in CORE)
+def test_the_core_does_not_name_the_layers_above_it() -> None:
+    above = "|".join(layer for layer in LAYERS if layer not in CORE)
     assert [one.file for one in files_below(*CORE) if re.search(rf"conclave\.({above})\b", one.text)] == []
 
 
@@ -262,9 +262,9 @@ def test_annotations_are_read_in_one_place() -> None:
     assert [one.file for one in modules().values() if re.search(reads, one.text, re.M)] == ["base/annotations.py"]
 
 
-def test_the_map_is_short_and_has_the_wings_in_their_order() -> None:
+def test_the_map_is_short_and_has_the_layers_in_their_order() -> None:
     assert len(MAP.split()) <= 1500
-    assert re.findall(r"^\| \[`(\w+)/`\]", MAP, re.M) == list(WINGS)
+    assert re.findall(r"^\| \[`(\w+)/`\]", MAP, re.M) == list(LAYERS)
 
 
 def missing_paths(text: str, folder: Path) -> list[str]:
@@ -281,7 +281,7 @@ def test_every_path_on_the_map_exists(page: str) -> None:
 
 def guides() -> dict[Path, Module]:
     """The docstring of a package is its guide."""
-    packages = (one for one in files_below(*WINGS) if one.file.endswith("/__init__.py"))
+    packages = (one for one in files_below(*LAYERS) if one.file.endswith("/__init__.py"))
     return {(PACKAGE / one.file).parent: one for one in packages}
 
 

@@ -1,8 +1,10 @@
 """The plan asks nothing twice, and its shortcuts change no verdict."""
 
 import json
+import re
 from collections import Counter
 from dataclasses import replace
+from pathlib import Path
 from random import Random
 
 import pytest
@@ -219,3 +221,13 @@ def test_the_option_prints_the_searches_beside_the_json(capsys):
     printed = capsys.readouterr()
     states = json.loads(printed.out)["states"]
     assert printed.err.splitlines()[-1].split()[:4] == ["as", "given", "explorer", str(states)]
+
+
+@pytest.mark.middle
+def test_the_architecture_quotes_a_real_plan(capsys, monkeypatch):
+    monkeypatch.chdir(Path(__file__).parents[2])
+    command, table = re.search(r"\$ conclave (.*?)\n(.*?)```", Path("ARCHITECTURE.md").read_text(), re.S).groups()
+    assert main([*command.split(), "--threads", "1"]) == 0
+    printed = re.sub(r"\d+\.\d s| time ", "", capsys.readouterr().out).split()
+    quoted = table.replace("*", "").split()
+    assert printed[-len(quoted) :] == quoted

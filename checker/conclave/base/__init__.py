@@ -1,4 +1,4 @@
-"""What all other wings stand on: errors, deadlines, worker processes and files. It knows nothing of models.
+"""What all other layers stand on: errors, deadlines, worker processes and files. It knows nothing of models.
 
 Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 

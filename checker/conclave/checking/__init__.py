@@ -19,6 +19,10 @@ plan covers. A check goes this way:
 
 A slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
+* A search is looked at between slices of time. Counts decide whether it is stopped, or abandoned for one that skips
+  ignored messages or has counters, but one that ends within a slice of such a count may go either way. That changes
+  the number of states, and may change the scope of a *holds*: its horizon or its early timeouts.
+* It decides when symmetry is proved, which lowers those counts.
 * It decides which trials of advice finish, and which weaker answers an *unknown* gets.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances

@@ -36,18 +36,8 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
             share = Deadline(0.0)
         else:
             share = Deadline((deadline.remaining or 0.0) / (len(engines) - k))
-        recheck = run_engine(
-            Request(
-                result.model,
-                result.name,
-                properties=supported,
-                memory=memory,
-                deadline=share,
-                known_depth=depth,
-                is_bounded=True,
-            ),
-            engine,
-        )
+        request = Request(result.model, result.name, supported, memory, share, known_depth=depth, is_bounded=True)
+        recheck = run_engine(request, engine)
         interrupted |= recheck.interrupted
         verdicts.extend(recheck.verdicts)
     return verdicts, interrupted

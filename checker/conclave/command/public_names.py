@@ -1,7 +1,7 @@
 """The public names of the package ``conclave``.
 
 The package imports this module when a name is first asked for, and so before any model file declares a class. That
-makes it the place to hand the lower wings what they may not import themselves. Each such function imports on use.
+makes it the place to hand the lower layers what they may not import themselves. Each such function imports on use.
 """
 
 from collections.abc import Iterator, Sequence

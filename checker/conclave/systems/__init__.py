@@ -1,4 +1,4 @@
-"""Real code and logs, held against the model checker. The core knows nothing of this wing.
+"""Real code and logs, held against the model checker. The core knows nothing of this layer.
 
 Two packages make a model of Python code, which the engines then check like any other. Start with the first.
 

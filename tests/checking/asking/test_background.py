@@ -12,7 +12,7 @@ from conclave import invariant
 from conclave.base.deadline import Deadline
 from conclave.checking.asking import background
 from conclave.checking.asking.log import recording
-from conclave.checking.beyond import compiled_runs, look
+from conclave.checking.beyond import compiled_runs, look, revision
 from conclave.checking.run_engine import run_engine
 from conclave.checking.timing import rivals
 from conclave.models.raft import Raft
@@ -90,6 +90,12 @@ def test_no_walks_begin_if_the_counters_stay_close(tmp_path):
     with recording() as log:
         summary(model, [], may_fork=True)
     assert {entry.question for entry in log} == {"as given"}
+
+
+@pytest.mark.parametrize(("condition", "is_near"), [("self.term[i] < 3", True), ("self.term[i] >= 0", False)])
+def test_the_first_walks_end_early_if_no_bound_is_near(tmp_path, condition, is_near):
+    request = Request(draft(tmp_path, CLIMB, condition=condition, claim="self.term[0] >= 0"), properties=["claim"])
+    assert (revision._first_walks(request, look.Sample(("claim",), {}, is_brief=False)) is not None) == is_near
 
 
 class Modest(Raft):

@@ -45,11 +45,12 @@ class Key(NamedTuple):
 
     engine: str
     parameters: frozenset[tuple[str, str]]
+    sizes: frozenset[tuple[str, int]]
     inputs: tuple[Hashable, ...]
 
 
 def key_of(engine: str, model: Model, *inputs: Hashable) -> Key:
-    return Key(engine, frozenset(shown_parameters(model).items()), inputs)
+    return Key(engine, frozenset(shown_parameters(model).items()), frozenset(size_overrides(model).items()), inputs)
 
 
 class Job(NamedTuple, Generic[T]):
@@ -134,11 +135,9 @@ class Background:
                 process.worker.set_paused(False)
 
     def has_answered(self, key: Key) -> bool:
-        process = self._processes.get(key)
-        if process is None:
-            return False
-        process.collect()
-        return bool(process.values)
+        if process := self._processes.get(key):
+            process.collect()
+        return process is not None and bool(process.values)
 
     def answer(self, key: Key) -> Any:
         """Wait for a job. Return None if it was not started, or has failed. Raises like ``check_deadlines``."""
@@ -173,7 +172,4 @@ class Background:
 
 
 def _search_job(request: Request, ask: Ask) -> Job[Run]:
-    sizes = frozenset(size_overrides(request.model).items())
-    return Job(
-        key_of(EXPLORER, request.model, sizes, request.max_states), request.model, partial(ask, request, EXPLORER)
-    )
+    return Job(key_of(EXPLORER, request.model, request.max_states), request.model, partial(ask, request, EXPLORER))

@@ -15,7 +15,6 @@ from conclave.checking.beyond.stepper import OutOfWork
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind
-from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
@@ -31,8 +30,11 @@ _ROOM = 8
 _COMPILER_WORK = WORK_PER_SECOND // 2
 """A model that is harder to compile gets no such runs."""
 _STEPS = 400_000
-"""These take as long as the compilation. The row of KRaft in ``python -m benchmarks`` shows what more would cost."""
+"""These take as long as the compilation. A tenth fails ``test_terms_that_wrap_around_meet_in_a_rare_run``, and more
+slow down KRaft in ``python -m benchmarks --brief``.
+"""
 _STEPS_PER_RUN = 120
+"""Longer runs mostly end anyway, when a number has used up ``_ROOM``."""
 _START_STEPS = 30
 """Starting a run takes as long as this many steps."""
 
@@ -49,8 +51,7 @@ def compiled_runs(model: Model, ranges: Mapping[str, int], names: Collection[str
         entry.answer = "a violation" if found else "no violation"
         return found
 
-    sizes = {**size_overrides(model), **ranges}
-    return Job(key_of(_ENGINE, model, frozenset(sizes.items()), frozenset(names)), model, work)
+    return Job(key_of(_ENGINE, model, frozenset(ranges.items()), frozenset(names)), model, work)
 
 
 def _violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Iterator[tuple[str, Trace]]:

@@ -23,6 +23,7 @@ from conclave.semantics.interpreter.growth import numbers_in, numbers_of, shape_
 from conclave.semantics.traces.pumping import parts_of
 
 _MAX_EXECUTIONS = 24
+"""A loop whose comparisons change their answers more often stays undecided. Each execution costs a whole round."""
 
 
 class Repetition(Enum):

@@ -31,6 +31,8 @@ _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 _EXTRA_CAPACITY = 32
 _USUAL_CAPACITY = 16
 """Smaller ones count as this. Walks that began before the search has found the sizes then need not be repeated."""
+_USUAL_INT = 256
+"""Likewise for an ``int``, if that takes no further bit."""
 _EXTRA_VALUES = 32
 """What a range gains if the model enumerates it."""
 
@@ -47,7 +49,9 @@ def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: 
     sizes = open_sizes(model)
     least = _USUAL_CAPACITY if extra_capacity == _EXTRA_CAPACITY else 0
     capacities = {size.name: max(value, least) + extra_capacity for size, value in sizes.items() if size.keyword}
-    ints = {size.name: value + room for size, value in sizes.items() if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)}
+    least_int = _USUAL_INT if room > 2 * _USUAL_INT else 0
+    int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
+    ints = {size.name: max(value, least_int) + room for size, value in sizes.items() if size.name in int_sizes}
     with suppress(ConclaveError):
         return resized(model, {**capacities, **ints, **ranges, LIFTED: room})
     return None

@@ -31,7 +31,6 @@ from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.language.data.sizes import Size, open_sizes
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
@@ -41,31 +40,44 @@ from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.widened_model import embed_state, has_within
 
+# Too little work leaves a "holds up to the horizon" that a walk would have refuted, and too much slows down every check
+# with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.
+
 _WORK = 20_000
-"""The steps that the walks may execute, in about a second. With fewer, they miss the rarer bugs of
-``tests/checking/beyond/``; more slow down the row of KRaft in ``python -m benchmarks``.
+"""The steps that the walks may execute, in under a second. A tenth fails
+``test_a_bound_that_few_runs_reach_is_passed``, and more slow down KRaft in ``python -m benchmarks --brief``.
 """
 _WORK_FOR_COUNTERS = 6_000
-"""Likewise for a brief sample, which only has to try the runs in which counters drift apart."""
-_SETTLING_WORK = 6_000
-"""For runs that are fair after their last fault. If they shared ``_WORK``, a large model would leave them none."""
+"""Likewise for a brief sample, which only has to try the runs in which counters drift apart. More slow down Paxos."""
+_GUESSING_WORK = 2_000
+"""For ``has_near_bound``, which decides no verdict. VR in the same benchmark spends this in vain."""
 _REPORT_WORK = 10_000
 """For each way of shortening a counterexample. With fewer, it keeps needless steps."""
 _RESERVE = 0.5
-"""The share of the remaining steps that one attempt at a loop leaves, so that it cannot starve the other searches."""
+"""The share of the remaining steps that one attempt at a loop leaves. With 0, one hard proof starves the others."""
+
+_MAX_WALKS = 400
+"""Since the last walk that came closer to a bound. This ends a tiny model, whose known steps cost almost no work. If it
+ends a large one before its work does, no compiled runs follow.
+"""
+_WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
+"""Short walks try many beginnings, and long ones reach large numbers."""
 _NEAR = 20
-"""Most walks get this far. To a bound that is further away, they follow the way that an earlier walk has found."""
+"""Most walks get this far. To a bound that is further away, some follow the way that an earlier walk has found."""
+_FOLLOWING_SHARE = 0.6
+"""If all did, they would share one beginning."""
 _MAX_BACKTRACK = 8
 """They leave that way up to so many steps before its end, which may be a dead end."""
 _MAX_DISTANCE = 1000
-"""Each walk inspects that way again, so a longer one would use up the work."""
-_MAX_WALKS = 400
-"""Since the last walk that came closer to a bound. This ends a tiny model, whose known steps cost almost no work."""
-_WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
-"""Short walks try many beginnings, and long ones reach large numbers."""
-_SETTLING_WALKS = 40
+"""Each walk inspects that way again, so a longer one would use up the work. 10 fails the test of ``_WORK``."""
+
+# ``test_after_faults.py`` misses a loop with a tenth of this work or of these steps, and without disturbances.
+_SETTLING_WORK = 6_000
+"""For runs that are fair after their last fault. If they shared ``_WORK``, a large model would leave them none."""
 _SETTLING_STEPS = 300
 """Enough for several elections, so that a loop of them can close."""
+_SETTLING_WALKS = 40
+"""Like ``_MAX_WALKS``, this only ends a tiny model."""
 _SETTLING_LOOPS = 3
 """The first loops of a walk may still differ from the later ones, in how their numbers compare."""
 _DISTURBANCES = (1, 0, 2, 1, 3)
@@ -101,8 +113,16 @@ def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
     with suppress(_Obstacle):
         search = _walked(model, sample, Counted())
         if not search.has_found:
-            return WalkReport(search.is_out_of_work, search.ranges, search.exceeded)
+            return WalkReport(search.is_out_of_work, search.ranges)
     return None
+
+
+def has_near_bound(model: Model, sample: Sample) -> bool:
+    """Guess whether the model reaches its horizon. Some bounds are only a precaution."""
+    with suppress(_Obstacle, OutOfWork):
+        _Search(model, Stepper(_lifted(model, sample), Work(_GUESSING_WORK), ()), sample).walk_to_bound()
+        return True
+    return False
 
 
 def start_compiled_runs(model: Model, sample: Sample, background: Background) -> None:
@@ -114,12 +134,15 @@ def start_compiled_runs(model: Model, sample: Sample, background: Background) ->
 
 
 def _searched(model: Model, sample: Sample, counted: Counted, background: Background) -> "_Search":
-    walks = walks_key(model, sample)
-    if background.is_available and not background.has_answered(walks):  # else there is nothing to do meanwhile
-        start_compiled_runs(model, sample, background)
+    report: WalkReport | None = None
+    if background.is_available:
+        walks = walks_key(model, sample)
+        if not background.has_answered(walks):  # else this process has nothing to do meanwhile
+            start_compiled_runs(model, sample, background)
+        if not counted.counterexamples:  # walks that were taken ahead have not repeated them
+            report = background.answer(walks)
 
-    report: WalkReport | None = None if counted.counterexamples else background.answer(walks)
-    if report is not None and _had_enough_room(model, report):
+    if report is not None:
         sample = sample._replace(ranges=report.ranges)
         search = _Search(model, Stepper(_lifted(model, sample), Work(inf), ()), sample)
         has_more_states = report.is_out_of_work
@@ -130,14 +153,6 @@ def _searched(model: Model, sample: Sample, counted: Counted, background: Backgr
     if has_more_states:
         search.run_compiled(background)
     return search
-
-
-def _had_enough_room(model: Model, report: WalkReport) -> bool:
-    """Return whether the walks would get no further with the sizes that the search has found meanwhile."""
-    if not report.exceeded:
-        return True
-    lifted = lift(model, report.ranges)
-    return lifted is not None and all(open_sizes(lifted)[size] <= value for size, value in report.exceeded.items())
 
 
 def _state_properties(model: Model, sample: Sample) -> list[Property]:
@@ -230,12 +245,6 @@ class _Search:
         """Whether the work has ended while the walks still met new states."""
         return self._stepper.work.steps < 0
 
-    @property
-    def exceeded(self) -> dict[Size, int]:
-        """The open sizes that some step has exceeded, with their values."""
-        sizes = open_sizes(self._stepper.model)
-        return {size: value for size, value in sizes.items() if size in self._stepper.interpreter.exceeded}
-
     def adopt(self, counted: Counted) -> None:
         """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""
         with self._stepper.work.separately(inf):
@@ -252,13 +261,15 @@ class _Search:
                     self._adopted.add(name)
 
     def run(self) -> None:
+        """Give each turn to the search that has spent the least. None stands for the random walks."""
         work = self._stepper.work
         spent: dict[LoopSearch | None, float] = dict.fromkeys([None, *self._liveness.values()], 0)
         with suppress(OutOfWork):
             walks = 0
             while walks < _MAX_WALKS:
                 safety = [search for search in self._safety.values() if search.found is None]
-                waiting = [search for search in spent if (not search.is_done if search else safety)]
+                loops = [search for search in self._liveness.values() if not search.is_done]
+                waiting: list[LoopSearch | None] = [None, *loops] if safety else [*loops]
                 if not waiting:
                     return
 
@@ -270,6 +281,10 @@ class _Search:
                     search.inspect(walk)
                 spent[turn] += before - work.steps
                 walks = walks + 1 if self._approach is approach else 0
+
+    def walk_to_bound(self) -> None:
+        while not self._has_arrived:
+            self._wander(self._initial_walk())
 
     def run_until_settled(self) -> None:
         """Follow strongly fair runs after a few faults, until they end or repeat.
@@ -340,7 +355,7 @@ class _Search:
         random = self._random
         approach = self._approach
         is_far = approach is not None and (not self._has_arrived or len(approach.edges) > _NEAR)
-        if approach is not None and is_far and random.random() < 0.6:
+        if approach is not None and is_far and random.random() < _FOLLOWING_SHARE:
             walk = approach.prefix(max(0, len(approach.edges) - random.randrange(_MAX_BACKTRACK)))
         start = len(walk.edges)
         Scheduler(stepper, random).wander(walk, random.choice(_WALK_LENGTHS))

@@ -30,11 +30,15 @@ _MANY_ROUNDS = 40
 _MIN_ROUNDS = 4
 """So many rounds suffice if the numbers then leave the room of the lifted model."""
 _MAX_PERIOD = 5
+"""A loop whose rounds repeat with a longer period, as ``term % 6`` does, stays without a proof."""
 _PROOF_WORK = 6000
 """The steps that a search gains when it first finds a fair loop."""
 _FAIR_LOOP_WORK = 60_000
 """The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
+"""The random steps before a schedule. Without them, only loops near an initial state are found."""
+
+# These decide no verdict. With less, a loop keeps needless steps or faults, or lacks the note that runs can leave it.
 _SHORTENING_WALKS = 30
 _FAULTLESS_WALKS = 100
 _ESCAPE_WALKS = 30

@@ -44,7 +44,7 @@ def revise_beyond_horizon(
 
 
 def start_first_walks(request: Request, background: Background) -> None:
-    """Take the walks beside the first question, if the model is all but sure to reach a ``within``."""
+    """Take the walks beside the first question, if the model is likely to reach a ``within``."""
     model = request.model
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
@@ -57,7 +57,7 @@ def start_walks_with_counters(request: Request, of_states: Run, background: Back
     """Take the walks beside the temporal properties. Only the states tell whether counters reach their spread."""
     is_at_spread = not has_within(request.model) and any(map(_ends_at_horizon, of_states.verdicts))
     if is_at_spread and request.selection.temporal and not of_states.violated:
-        _start_walks(request, background)
+        _start_walks(replace(request, model=of_states.model), background)
 
 
 def _start_walks(request: Request, background: Background) -> None:
@@ -68,7 +68,7 @@ def _start_walks(request: Request, background: Background) -> None:
 
 def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
     """These walks may be ahead of the compiler, so they must not execute a call that it may refuse."""
-    from conclave.checking.beyond.look import report_on_walks
+    from conclave.checking.beyond.look import has_near_bound, report_on_walks
     from conclave.engines.liveness.resolve import resolve_atoms
     from conclave.semantics.compiler.checks import may_interpret_first
     from conclave.semantics.traces.step_properties import EveryStep
@@ -79,7 +79,9 @@ def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
     for _, formula in request.selection.temporal:
         atoms = atoms_of(resolve_atoms(model, formula)).values()
         predicates += [atom.predicate for atom in atoms if atom.predicate is not None]
-    return report_on_walks(model, sample) if may_interpret_first(model, predicates) else None
+    if may_interpret_first(model, predicates) and has_near_bound(model, sample):
+        return report_on_walks(model, sample)
+    return None
 
 
 def _testable(request: Request) -> tuple[str, ...]:
@@ -140,7 +142,7 @@ def _check_counted(request: Request, result: Run, names: list[str], background: 
     if copy is None:
         return Counted()
 
-    if not copy.may_cover:  # else the search decides which walks are needed, if any
+    if background.is_available and not copy.may_cover:  # else the search decides which walks are needed, if any
         from conclave.checking.beyond.look import report_on_walks
 
         sample = _sample(request, result, names, copy.blank, is_covered=False)

@@ -4,7 +4,6 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from conclave.checking.asking.background import Key, key_of
-from conclave.language.data.sizes import Size
 from conclave.language.model import Model
 
 WALKS = "walks"
@@ -27,13 +26,14 @@ class WalkReport(NamedTuple):
 
     is_out_of_work: they still met new states at the end.
     ranges: those of the sample, and those that the walks have extended.
-    exceeded: the open sizes at which walks have ended, with their values. The search may enlarge them meanwhile.
     """
 
     is_out_of_work: bool
     ranges: Mapping[str, int]
-    exceeded: Mapping[Size, int]
 
 
 def walks_key(model: Model, sample: Sample) -> Key:
-    return key_of(WALKS, model, sample.names, frozenset(sample.ranges.items()), sample.is_brief)
+    """Walks that began before the search had found the sizes count only if they were taken in the same lifted model."""
+    from conclave.checking.beyond.lifting import lift
+
+    return key_of(WALKS, lift(model, sample.ranges) or model, sample.names, sample.is_brief)

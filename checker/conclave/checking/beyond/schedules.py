@@ -22,6 +22,7 @@ _MAX_DELIVERIES = 6
 """Limit on the messages that one link delivers in a turn."""
 _MAX_ROUNDS = 14
 _MAX_ROUND_STEPS = 120
+"""A schedule ends after so many rounds or steps. With more, one that never repeats takes the work of others."""
 
 
 class Scheduler:

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
 from conclave.engines.counterexamples.confirm import Observer
-from conclave.language.data.sizes import Overflow, Size
+from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
@@ -149,13 +149,10 @@ class MeteredInterpreter(Interpreter):
     def __init__(self, model: Model, work: Work) -> None:
         super().__init__(model)
         self._work = work
-        self.exceeded: set[Size] = set()
 
     def obstacle(self, state: State, step: Step) -> Exception | None:
         check_deadlines()
         obstacle = super().obstacle(state, step)
-        if isinstance(obstacle, Overflow):
-            self.exceeded.add(obstacle.size)
         self._work.spend(1 if obstacle else 1 + _SUCCESSOR)
         return obstacle
 

@@ -174,7 +174,7 @@ def _or_counter(bound: str, model: Model, path: str, declared: str = "int") -> s
     return f"{bound}. Or {counter}"
 
 
-def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
+def _bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
     """Suggest a bound for a number or a collection that grows, if the responsible step is not known."""
     name = path.partition("[")[0]
     if path.startswith(ELEMENT_PREFIX):
@@ -260,7 +260,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     # A trend needs three levels: at one third of the depth, at two thirds, and the last.
     depths = [search.depth * third // 3 for third in (1, 2, 3)]
     samples = {depth: sample(depth) for depth in depths}
-    if growth := _describe_growth(model, samples):
+    if growth := _describe_trend(model, samples):
         return growth
 
     states = [state for level in samples.values() for state in level]
@@ -270,7 +270,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}; {remedy}"
 
 
-def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
+def _describe_trend(model: Model, samples: dict[int, list[State]]) -> str:
     """Describe a part of the state whose maximum rises from each sampled depth to the next; "" if there is none."""
     own = [variable for variable in shown_variables(model) if variable.name not in hidden_names(model)]
     peaks: dict[str, list[int]] = {}
@@ -310,7 +310,7 @@ def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
         values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
         direction = "falling" if is_falling else "growing"
         trend = f"{subject} keeps {direction} with the depth ({values})"
-        return f"{trend}, so a longer search is unlikely to end. {bound_for(model, path, part_type, is_falling)}"
+        return f"{trend}, so a longer search is unlikely to end. {_bound_for(model, path, part_type, is_falling)}"
     return ""
 
 
@@ -346,14 +346,7 @@ def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
         for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
             low, middle, high = totals[level - 2 : level + 1]
             expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
-            forecast.record(
-                Progress(
-                    title="",
-                    states=found,
-                    depth=level,
-                    frontier=found - expanded,
-                )
-            )
+            forecast.record(Progress(title="", states=found, depth=level, frontier=found - expanded))
 
     if not isinstance(n, int) or not forecast.states:
         return SMALLER

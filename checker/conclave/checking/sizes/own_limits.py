@@ -16,6 +16,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 _MAX_STATES = 24
 _HUGE_NUMBER = 10**9
 _HUGE_LENGTH = 2000
+"""A limit above these is missed, and the advice then suggests a bound that the model does not need."""
 
 
 def is_limited(model: Model, part: str, is_falling: bool, states: Sequence[State]) -> bool:

@@ -34,6 +34,7 @@ from conclave.semantics.interpreter.swarm import random_run
 
 _RUNS = 6
 _RUN_LENGTH = 80
+"""For ``bdd``. A size that these runs miss costs it another search, but changes no verdict."""
 _BRIEF_RUNS = 2
 _BRIEF_RUN_LENGTH = 20
 """The explorer samples briefly, since an overflow costs it only a compilation, and ``bdd`` its slowest encoding."""

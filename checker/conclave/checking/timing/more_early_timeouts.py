@@ -26,7 +26,7 @@ from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 
 _MAX_STATES = 1_000_000
-"""A second or two, which a model with too many states loses. The tutorial's vote with a crash needs a third of it."""
+"""A second or two, which a larger model loses. With a third, ``benchmarks/drafts/vote.py crashes=1`` covers less."""
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _USUAL_GROWTH = 25

@@ -62,16 +62,8 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
     found = next((verdict for verdict in result.verdicts if describe_starvation(verdict.trace)), None)
     if found is None and not result.interrupted:
         budget = max(budgets.values())
-        question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
-        if same and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
-            found = _look_beyond(
-                question, same[0], is_brief=budget == own and same[0].property in result.holding_with_counters
-            )
-        elif result.starvation is not None:
-            found = _look_beyond(question, result.starvation, is_brief=False)
-        else:
-            found = search_starvation(question, lambda one, engine: revise_beyond_horizon(one, ask(one, engine)))
+        found = _ask_about_starvation(request, result, budget, same, ask)
 
     if found is not None and shows_starvation(found):
         return replace(
@@ -81,6 +73,19 @@ def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int
         return result
     result = replace(result, is_cut_short=result.is_cut_short or found is None or found.lacked_resources)
     return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
+
+
+def _ask_about_starvation(
+    request: Request, result: Run, budget: int, proofs: list[Verdict], ask: Ask
+) -> Verdict | None:
+    """Search only if nothing has answered up to the horizon. ``proofs`` are those with ``budget`` early timeouts."""
+    question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
+    if proofs and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
+        is_counted = budget == budget_of(request.model) and proofs[0].property in result.holding_with_counters
+        return _look_beyond(question, proofs[0], is_brief=is_counted)
+    if result.starvation is not None:
+        return _look_beyond(question, result.starvation, is_brief=False)
+    return search_starvation(question, lambda one, engine: revise_beyond_horizon(one, ask(one, engine)))
 
 
 def is_worth_asking_in_passing(result: Run) -> bool:
