@@ -183,6 +183,7 @@ class TerminationConditions:
     def _decrease_conditions(self, step: GuardedTransition) -> Iterator[VerificationCondition]:
         """Yield the conditions that ``step`` decreases some measure and increases no earlier one."""
         taken: list[Term] = [with_patterns(step.guard), z3.Not(self.is_fulfilled)]
+        taken += [fact for _, fact in self._owners(step)]
         unchanged: list[Term] = []
         condition = partial(VerificationCondition, step=step)
         for measure in self.measures:
@@ -226,6 +227,20 @@ class TerminationConditions:
         is_flag = len(measure.variables) == measure.arity == 1 and z3.is_bool(measure.value)
         return measure.options.lowered_by is None or (is_flag and measure.options.lowered_by in self.helpful_steps)
 
+    def _owners(self, step: GuardedTransition) -> Iterator[tuple[Term, Term]]:
+        """Yield the owner of each argument that may be an identifier, with the instance of the axiom that defines it.
+
+        No rule mentions an owner, so no pattern leads Z3 to this instance. Whether it finds it even so depends on the
+        order of its terms, and that depends on all that the process has done before.
+        """
+        vocabulary = self._rules.vocabulary
+        node = vocabulary.node_kind
+        terms = [part for argument in step.arguments for part in constants_of(argument)]
+        for leaf, term in product(self._rules.identifiers, terms):
+            if z3.is_int(term) and vocabulary.kinds[str(term)] is not node:
+                owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())(term)
+                yield owner, z3.Implies(leaf.value.contains(term), z3.And(node.contains(owner), leaf(owner) == term))
+
     def _no_local_decrease(self, step: GuardedTransition) -> Iterator[Term]:
         """Yield that no measure decreases at the step's own nodes. This spares the solver these instantiations."""
         arguments = [constants_of(argument) for argument in step.arguments]
@@ -233,15 +248,7 @@ class TerminationConditions:
         kinds = self._rules.vocabulary.kinds
         node = self._rules.vocabulary.node_kind
         nodes = [term for term in terms if kinds[str(term)] is node]
-
-        # An argument that is an identifier makes its owner one of the step's nodes.
-        for leaf in self._rules.identifiers:
-            owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
-            for term in terms:
-                if z3.is_int(term) and kinds[str(term)] is not node:
-                    is_owned = z3.And(node.contains(owner(term)), leaf(owner(term)) == term)
-                    yield z3.Implies(leaf.value.contains(term), is_owned)
-                    nodes.append(owner(term))
+        nodes += [owner for owner, _ in self._owners(step)]
 
         for measure in self.measures:
             if step.changes(measure.value):
