@@ -27,7 +27,7 @@ def test_a_proof_reports_its_scope_and_lemmas() -> None:
     assert verdict.outcome is Outcome.HOLDS
     assert verdict.scope == "all interleavings, every n, at most 2 crashes, runs without a model error"
     assert run.title == "heir crashes=2"
-    assert "the proof of uniqueness uses the lemma: if leads[x], then crown[x]" in run.notes
+    assert "the proof of uniqueness uses the lemma: If leads[x], then crown[x]." in run.notes
     assert "n=5 is ignored: the proof is for every n" in run.notes
 
 

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 from hypothesis import given, note
 
-from conclave.engines.every_n.guessing.clauses import HittingSets, SampledRows
+from conclave.engines.every_n.guessing.hitting_sets import HittingSets, NeverRaised, TruthTable
 from conclave.engines.every_n.invariants.proof import ProofGap
 from conclave.engines.every_n.prover import InvariantProver
 from conclave.specs.election import uniqueness
@@ -72,7 +72,7 @@ def test_all_minimal_clauses_of_a_cost_are_found_and_hold(random: Random) -> Non
     row, *seen = random.sample([*product((False, True), repeat=ATOMS)], random.randint(3, 30))
     costs = {atom: random.randint(1, 3) for atom in random.sample(range(ATOMS), 5)}
     note(f"{row=}, {seen=}, {costs=}")
-    samples = SampledRows(ATOMS)
+    samples = TruthTable(ATOMS)
     samples.add(np.array(seen[: len(seen) // 2 + 1]).T)
     samples.add(np.array(seen[len(seen) // 2 :]).T)
 
@@ -87,6 +87,28 @@ def test_all_minimal_clauses_of_a_cost_are_found_and_hold(random: Random) -> Non
     assert sets.exist == bool(valid)
     assert all(holds(atoms) and cost == sum(map(costs.__getitem__, atoms)) for cost, atoms in found)
     assert {atoms for _, atoms in found if sets.support(atoms)} == minimal
+
+
+@seeded(cases(200))
+@given(randoms())
+def test_the_cheapest_cubes_that_no_step_raises_are_found(random: Random) -> None:
+    rows = [*product((False, True), repeat=ATOMS)]
+    example = random.choice(rows)
+    steps = [(random.choice(rows), random.choice(rows)) for _ in range(random.randint(1, 30))]
+    first = random.randrange(ATOMS)
+    table = TruthTable(2 * ATOMS)
+    table.add(np.array([after + before for before, after in steps]).T)
+
+    def is_true(cube: tuple[int, ...], row: tuple[bool, ...]) -> bool:
+        return all(row[k] == example[k] for k in cube)
+
+    search = NeverRaised(table, example, dict.fromkeys(range(ATOMS), 1))
+    for size in range(1, ATOMS + 1):
+        cubes = (cube for cube in combinations(range(ATOMS), size) if first in cube)
+        valid = [cube for cube in cubes if all(is_true(cube, old) for old, new in steps if is_true(cube, new))]
+        assert sorted(search.with_one_of([first], size)) == valid
+        if valid:
+            break
 
 
 def prove(source: str) -> object:

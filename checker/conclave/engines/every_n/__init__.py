@@ -4,9 +4,9 @@ Since n has no value, there is no ``TransitionSystem``, and this engine reads th
 these stages, and a test keeps each from importing a later one:
 
 1. ``translation/`` turns the rules into first-order formulas over a symbolic n.
-2. ``invariants/`` proves that every step preserves a set of lemmas, and infers simple ones.
+2. ``invariants/`` proves that every step preserves a set of lemmas.
 3. ``validation/`` compares the formulas with the model for some values of n. No proof is reported without it.
-4. ``guessing/`` guesses lemmas from the rules, if those of stage 2 do not suffice.
+4. ``guessing/`` guesses lemmas, for invariants and for termination, if the stated ones do not suffice.
 5. ``termination/`` proves that all runs end, by measures that every step decreases.
 
 Start with ``prover.py``, which combines the stages for invariants. ``theory.py`` pairs a translation with the model's

@@ -1,16 +1,15 @@
 """Proves the state properties of one model for every number of nodes.
 
-``InvariantProver.prove`` strengthens a property with lemmas until the conjunction is inductive. There are three sources
-of lemmas, and the features of the model decide which are tried, and in which order: those that the model states, short
-clauses over its types (``invariants/``), and clauses that its rules suggest (``guessing/``). The last need the detailed
-translation, which is built only on demand.
+``InvariantProver.prove`` strengthens a property with lemmas until the conjunction is inductive. They are stated by
+the model or guessed, and ``_attempts`` says which are tried, in which order, and why. Those that the rules suggest need
+the detailed translation, which is built only on demand.
 
 The result is a ``Proof``, or a ``ProofGap`` with the step at which it fails. A proof is about the formulas, so the
 caller must ``validate`` it against the model, and ask for its ``limits``, before it reports *holds*.
 """
 
-from collections.abc import Callable, Iterable, Iterator
-from functools import cached_property, partial
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache, cached_property, partial
 from itertools import product
 from typing import Any
 
@@ -19,15 +18,12 @@ import z3
 from conclave.base.errors import ModelMistake, Position
 from conclave.engines.every_n.certificate import DETAILED, certificate_text, verify, with_limits
 from conclave.engines.every_n.coverage import Coverage
-from conclave.engines.every_n.guessing.search import search_proof
+from conclave.engines.every_n.guessing.invariant_search import search_about_nodes, search_about_rules
+from conclave.engines.every_n.guessing.rows import States
 from conclave.engines.every_n.invariants.goals import translate_predicate
 from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.engines.every_n.invariants.lemma_text import describe_lemma
-from conclave.engines.every_n.invariants.lemmas import CandidateLemmas, Lemma
-from conclave.engines.every_n.invariants.predicates import PredicateSet, predicate_sets
-from conclave.engines.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_first
-from conclave.engines.every_n.invariants.samples import sample_instances
-from conclave.engines.every_n.invariants.structures import SampledStates
+from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_first
 from conclave.engines.every_n.invariants.wording import Wording
 from conclave.engines.every_n.theory import Theory
 from conclave.engines.every_n.translation.declarations import vocabulary_of
@@ -35,6 +31,7 @@ from conclave.engines.every_n.translation.detailed import translate_in_detail
 from conclave.engines.every_n.translation.formulas import subterms
 from conclave.engines.every_n.translation.history import LinkHistory
 from conclave.engines.every_n.translation.majorities import majority_body
+from conclave.engines.every_n.translation.signature import Leaf, ScalarKind
 from conclave.engines.every_n.translation.transitions import (
     TranslatedRules,
     is_built_in,
@@ -52,17 +49,8 @@ from conclave.language.properties import Scope
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.model_properties import state_properties
 
-MIN_NODES = 3
-"""Minimum size of the instances used for inference: two nodes and one more."""
-
-MIN_NODES_WITH_MAJORITIES = 4
-"""With three nodes, a single vote besides a node's own would be a majority."""
-
-MAX_LITERALS = 5
-"""Maximum length of a guessed lemma."""
-
-MAX_LITERALS_WITH_FAULTS = 3
-"""The same for lemmas that are guessed from samples with all faults."""
+_Attempt = Callable[[], Proof | ProofGap | None]
+"""A way to prove a goal. It returns None if it ends without a proof or a failing step."""
 
 
 class LemmasNeeded(ModelMistake):
@@ -106,40 +94,64 @@ class InvariantProver:
         obstacle = self._obstacle_to_guessing(function, goal)
         if obstacle and not stated:
             raise obstacle
-        leaves = self._rules.leaves.values()
-        sets = [(leaf, kind.element) for leaf in leaves for kind in (*leaf.keys, leaf.value) if kind.element]
-        if obstacle or any(leaf.message is None or element.low is None for leaf, element in sets):
-            return prove_first(self._rules, [goal, *stated])
+        as_stated = cache(partial(prove_first, self._rules, [goal, *stated]))
+        if obstacle or self._has_unsampled_sets:
+            return as_stated()
 
-        from_rules = partial(self._prove_from_rules, function)
-        from_types = partial(self._prove_from_types, goal)
-        as_stated = partial(prove_first, self._rules, [goal, *stated])
-        vocabulary = self._rules.vocabulary
-        has_messages = any(leaf.is_network for leaf in self._rules.leaves.values()) and not self._rules.identifiers
-        attempts: list[Callable[[], Proof | ProofGap | None]]
-        if self._needs_detail:
-            attempts = [from_rules, as_stated]
-        elif stated:
-            attempts = [as_stated, from_rules]
-        elif sets:
-            attempts = [from_rules, as_stated]
-        elif (vocabulary.unbounded or vocabulary.has_majorities or has_messages) and not self._is_preserved(goal):
-            # The plain translation does not know whom a number has counted, and its search is slow to fail.
-            counts_votes = self._detailed.rules.vocabulary.tallies and self._detailed.rules.histories
-            attempts = [from_rules, as_stated if counts_votes else from_types]
-        else:
-            attempts = [from_types, from_rules]
+        if stated and not self._needs_detail:  # the author's lemmas usually suffice, and need no samples
+            first = as_stated()
+            if not isinstance(first, ProofGap) or is_false():
+                return first
 
         gaps = []
-        for attempt in attempts:
+        for attempt in self._attempts(function, goal, as_stated):
             result = attempt()
-            if isinstance(result, dict):
-                return result
-            if result is not None:
-                if attempt is as_stated and attempt is not attempts[-1] and is_false():
-                    return result
+            if isinstance(result, ProofGap):
                 gaps.append(result)
-        if self._rules.identifiers:  # lemmas from the rules say little about them
+            elif result is not None:
+                return result
+        return self._most_telling(gaps) if gaps else as_stated()
+
+    def _attempts(self, function: Callable[[Any], bool], goal: Lemma, as_stated: _Attempt) -> list[_Attempt]:
+        """Return what to try, in order. The first case that applies decides."""
+        about_rules = partial(self._prove_about_rules, function)
+        about_nodes = partial(self._prove_about_nodes, goal)
+
+        # Lemmas about nodes do not build on stated ones, and cannot speak of a set in a message.
+        if self._needs_detail or self._plain.stated_lemmas(function) or self._nested_sets:
+            return [about_rules, as_stated]
+        # A goal that is inductive by itself needs neither samples nor a second translation.
+        if self._is_preserved(goal):
+            return [as_stated, about_rules]
+        # Lemmas about nodes suit shared variables and identifiers, and save the second translation.
+        if not self._relies_on_the_past:
+            return [about_nodes, about_rules]
+        # The plain translation does not know whom a number has counted, so a search in it would only fail slowly.
+        if self._detailed.rules.vocabulary.tallies and self._detailed.rules.histories:
+            return [about_rules, as_stated]
+        return [about_rules, about_nodes]
+
+    @property
+    def _relies_on_the_past(self) -> bool:
+        """Whether the argument is likely to be about terms, votes, or messages that do not carry identifiers."""
+        vocabulary = self._rules.vocabulary
+        has_messages = any(leaf.is_network for leaf in self._rules.leaves.values())
+        return bool(vocabulary.unbounded or vocabulary.has_majorities or (has_messages and not self._rules.identifiers))
+
+    @property
+    def _nested_sets(self) -> list[tuple[Leaf, ScalarKind]]:
+        """The functions that have a set as a key or value, each with the type of its elements."""
+        leaves = self._rules.leaves.values()
+        return [(leaf, kind.element) for leaf in leaves for kind in (*leaf.keys, leaf.value) if kind.element]
+
+    @property
+    def _has_unsampled_sets(self) -> bool:
+        """Of nested sets, the samples can hold only sets of numbers in messages."""
+        return any(leaf.message is None or element.low is None for leaf, element in self._nested_sets)
+
+    def _most_telling(self, gaps: Sequence[ProofGap]) -> ProofGap:
+        """Return the gap whose assumed lemmas are likely to rule out most of the unreachable states."""
+        if self._rules.identifiers:  # the lemmas that the rules suggest say little about them
             return gaps[0]
         return next((gap for gap in gaps if gap.rules is not self._rules), gaps[0])
 
@@ -171,25 +183,19 @@ class InvariantProver:
             return LemmasNeeded(problem, "say why it does, in methods marked with @lemma", position_of(function))
         return None
 
-    def _prove_from_rules(self, function: Callable[[Any], bool]) -> Proof | ProofGap | None:
+    def _prove_about_rules(self, function: Callable[[Any], bool]) -> Proof | ProofGap | None:
         """Search among the stated lemmas and those that the rules suggest."""
         theory = self._detailed
         goal = theory.goal(function)
         self._theories[goal] = theory
         if not theory.samples:
             return None
-        is_refuted = theory.refutes(goal)
-        return search_proof(
-            theory.rules, [goal, *theory.stated_lemmas(function)], theory.simulation, theory.samples, is_refuted
-        )
+        given = [goal, *theory.stated_lemmas(function)]
+        return search_about_rules(given, States(theory.rules, theory.samples), theory.simulation, theory.refutes(goal))
 
-    def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:
-        """Search among all short clauses over a few nodes, which suits rings and identifiers."""
-        for candidates in self._candidate_sources(goal):
-            result = infer_invariant(self._rules, goal, candidates, max(MIN_NODES, self._max_node_variables))
-            if not isinstance(result, ProofGap):
-                break
-        return result
+    def _prove_about_nodes(self, goal: Lemma) -> Proof | ProofGap | None:
+        samples = self._plain.samples
+        return search_about_nodes(goal, States(self._rules, samples)) if samples else None
 
     def inexact_position(self, gap: ProofGap) -> Position | None:
         """Return a place in the failing step that depends on a count whose exact value the formulas lack."""
@@ -211,11 +217,8 @@ class InvariantProver:
         """Describe the lemmas of a proof, shortest first."""
         _, *lemmas = proof
         lemmas.sort(key=lambda lemma: len(lemma.literals))
-        theory = self._theory_of(proof)
-        describe: Callable[[Lemma], str] = Wording(theory.rules).sentence
-        if theory is self._plain:
-            describe = partial(describe_lemma, leaves=self._rules.leaves)
-        return list(dict.fromkeys(lemma.description or describe(lemma) for lemma in lemmas))
+        wording = Wording(self._theory_of(proof).rules)
+        return list(dict.fromkeys(lemma.description or wording.sentence(lemma) for lemma in lemmas))
 
     def guessed_lemmas(self, proof: Proof) -> tuple[TranslatedRules, list[Lemma]]:
         """Return the rules that a proof is about, and those of its lemmas that the model does not state."""
@@ -234,33 +237,6 @@ class InvariantProver:
     def limits(self, function: Callable[[Any], bool]) -> tuple[Limit, ...]:
         """Return what a proof of the property leaves out."""
         return Coverage(self._model, self._rules, self._plain.stated_lemmas(function)).limits()
-
-    @cached_property
-    def _predicate_sets(self) -> list[PredicateSet]:
-        return predicate_sets(self._rules)
-
-    @cached_property
-    def _max_node_variables(self) -> int:
-        node = self._rules.vocabulary.node_kind
-        return max(sum(kind is node for _, kind in group.variables) for group in self._predicate_sets)
-
-    def _candidate_sources(self, goal: Lemma) -> Iterator[CandidateLemmas]:
-        """Yield the lemma generators. Samples with all faults come first, since fewer false candidates survive them."""
-        if self._rules.histories and self._with_faults.holds_in_samples(goal):
-            yield self._with_faults
-        yield self._as_declared
-
-    @cached_property
-    def _with_faults(self) -> CandidateLemmas:
-        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=True), MAX_LITERALS_WITH_FAULTS)
-
-    @cached_property
-    def _as_declared(self) -> CandidateLemmas:
-        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=False), MAX_LITERALS)
-
-    def _samples(self, with_faults: bool) -> list[SampledStates]:
-        min_nodes = MIN_NODES_WITH_MAJORITIES if self._rules.vocabulary.has_majorities else MIN_NODES
-        return [*sample_instances(self._model, self._rules, max(min_nodes, self._max_node_variables + 1), with_faults)]
 
 
 def with_all_obstacles(first: ModelMistake, model: Model, predicates: Iterable[Callable[[Any], bool]]) -> ModelMistake:

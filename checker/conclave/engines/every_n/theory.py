@@ -5,7 +5,7 @@ from functools import cached_property
 from typing import Any
 
 from conclave.engines.every_n.guessing.atoms import is_budget
-from conclave.engines.every_n.guessing.search import sample_runs
+from conclave.engines.every_n.guessing.invariant_search import sample_runs
 from conclave.engines.every_n.guessing.simulation import Sample, Simulation
 from conclave.engines.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
 from conclave.engines.every_n.invariants.lemmas import Lemma

@@ -44,6 +44,17 @@ def explain_end(
     return no_lemma
 
 
+def describe_example(model: Model, rules: TranslatedRules, vc: VerificationCondition, lemmas: Sequence[Lemma]) -> str:
+    """Describe a state with few nodes in which ``vc`` fails. The text is empty if none is found."""
+    for nodes in range(max(MIN_EXAMPLE_NODES, rules.vocabulary.min_nodes), MAX_EXAMPLE_NODES + 1):
+        with suppress(TooLarge, UsageError, ModelMistake):  # the model may reject this number of nodes
+            solver = SmallInstance(rules, nodes).solver_for(vc.formulas, lemmas)
+            facts = _example(sampled_model(model, nodes), rules, solver)
+            if facts is not None:
+                return _describe(facts)
+    return ""
+
+
 def _example(small: Model, rules: TranslatedRules, solver: z3.Solver) -> list[Fact] | None:
     if check(solver) != z3.sat:
         return None

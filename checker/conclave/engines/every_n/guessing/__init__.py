@@ -1,13 +1,17 @@
-"""Guesses the lemmas of an invariant from the rules, and proves those that it needs.
+"""Guesses lemmas: clauses that hold in sampled states and exclude a counterexample to induction.
 
-These lemmas may speak of messages that were ever sent, and of the nodes that a number has counted, so they are about
-the detailed translation (``translation/detailed.py``). A wrong guess costs only time.
+That is a state which satisfies the lemmas so far, but from which a step violates one. Each lemma that a proof uses is
+proved for every n, so a wrong guess costs only time.
 
-* The search: ``search.py`` adds a candidate for each counterexample to induction. Start here.
-* What a lemma may say: ``scopes.py`` has its variables and premises, and ``atoms.py`` the rest. Both build on
-  ``relations.py`` and ``families.py``.
-* Samples: ``simulation.py`` takes random runs of the formulas, and ``instance.py`` turns counterexamples into samples.
-  ``rows.py`` evaluates atoms in them.
-* Candidates: ``candidates.py`` offers short clauses (``clauses.py``) that hold in all samples, first those about the
-  cause of a violation (``causes.py``).
+The mechanisms serve invariants and termination alike:
+
+* ``search.py`` adds candidates for each counterexample. Start here. ``invariant_search.py`` drives it for invariants.
+* ``simulation.py`` samples runs of the formulas. ``instance.py`` finds counterexamples, and ``causes.py`` their causes.
+* ``rows.py`` evaluates atoms in both, ``hitting_sets.py`` finds clauses, and ``candidates.py`` offers the best.
+
+What a lemma may say is in ``families.py``. A family is a list of scopes, of which there are two kinds:
+
+* ``scopes.py``, with ``atoms.py``: about messages and elements of sets (``relations.py``), and numbers of
+  ``related_types.py``. These speak of the past, and so need ``translation/detailed.py``.
+* ``node_scopes.py``, with ``predicates.py``: about up to three nodes.
 """

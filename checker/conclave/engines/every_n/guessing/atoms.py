@@ -14,9 +14,9 @@ from itertools import combinations, islice, permutations, product
 
 import z3
 
-from conclave.engines.every_n.guessing.families import COMPARISONS, related_kinds
+from conclave.engines.every_n.guessing.related_types import COMPARISONS, related_kinds
 from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
-from conclave.engines.every_n.invariants.predicates import has_passed
+from conclave.engines.every_n.invariants.lemmas import has_passed
 from conclave.engines.every_n.invariants.structures import OPERATIONS
 from conclave.engines.every_n.translation.formulas import symbols_in
 from conclave.engines.every_n.translation.majorities import for_majority

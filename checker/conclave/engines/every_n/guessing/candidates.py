@@ -1,192 +1,138 @@
-"""Candidate lemmas: in each scope, the clauses of a few atoms that hold in all samples.
+"""Candidate lemmas: the clauses of a family that hold in all samples.
 
-There are too many to list, so only those are made that exclude a given counterexample to induction. Most of its state
-has no bearing on the violation. A clause about the entries that do excludes all similar counterexamples, too, so such
-clauses come first and may be longer (compare Conchon et al., FMCAD 2013).
+There are too many to list, so only those are made that exclude a given counterexample to induction. The rounds of the
+family are tried in order, and the first one that has such clauses supplies them.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache, partial
-from itertools import islice, product
+from itertools import islice
 from typing import NamedTuple
 
-import z3
-
 from conclave.base.deadline import check_deadlines
-from conclave.engines.every_n.guessing.atoms import Atoms
 from conclave.engines.every_n.guessing.causes import Cause
-from conclave.engines.every_n.guessing.clauses import HittingSets, SampledRows
-from conclave.engines.every_n.guessing.relations import relations_of
+from conclave.engines.every_n.guessing.families import Family
+from conclave.engines.every_n.guessing.hitting_sets import AtomSet, HittingSets, TruthTable
 from conclave.engines.every_n.guessing.rows import Row, States
-from conclave.engines.every_n.guessing.scopes import (
-    Scope,
-    basic_scopes,
-    evident_lemmas,
-    scope_of,
-    sources_of,
-    wider_scopes,
-)
+from conclave.engines.every_n.guessing.scopes import Scope
 from conclave.engines.every_n.guessing.simulation import Sample, Simulation
-from conclave.engines.every_n.invariants.lemmas import Lemma
-from conclave.engines.every_n.translation.formulas import has_quantifier
-from conclave.engines.every_n.translation.signature import Term
-from conclave.engines.every_n.translation.transitions import TranslatedRules
-from conclave.engines.every_n.translation.writes import mentions
+from conclave.engines.every_n.invariants.lemmas import Lemma, Literal
 
-LITERAL = 2
-SIDE_CONDITION = 1
-FURTHER_MESSAGE = 3
-"""The cost of a clause is that of its scope and its literals. Side conditions say which nodes are meant."""
-
-MAX_LITERALS = 4
-MAX_COST = 4 * LITERAL
-MAX_COST_OF_CAUSES = 11
-"""The limit for clauses about the cause of a violation."""
+# These limits trade time for the chance of a proof. ``python -m benchmarks.elections`` measures both.
 
 MAX_ROWS = 30
 MAX_CLAUSES = 40
-"""In each scope, this many rows of a counterexample are examined, and this many clauses for each."""
+"""In each scope, this many rows of a counterexample are examined, and this many clauses for each.
 
-REFUTING_RUNS = 60
-"""Number of short runs that try to refute one candidate."""
+With fewer, the best clause is more often among those that are never compared.
+"""
 
 PER_SCOPE = 3
-"""Number of clauses that a scope contributes for one counterexample."""
+"""Number of clauses that a scope supplies at once. More need fewer counterexamples, but enlarge each later query."""
+
+REFUTING_RUNS = 60
+"""Number of short runs that try to refute one candidate. A false one that survives uses up counterexamples."""
 
 
 class _Clause(NamedTuple):
-    """In the scope, the ``atoms`` with these indices never have these ``truths`` together."""
+    """In the scope, the ``atoms`` never have these ``truths`` together."""
 
     scope: Scope
-    atoms: tuple[int, ...]
+    atoms: AtomSet
     truths: tuple[bool, ...]
+
+    @property
+    def literals(self) -> list[Literal]:
+        return [(self.scope.atoms[k], not truth) for k, truth in zip(self.atoms, self.truths, strict=True)]
 
 
 class Candidates:
-    """The candidates for the proof of one goal. ``rank`` orders those that were made, the most promising first.
+    """Offers each clause of ``family`` at most once.
 
-    ``effort``: the number of atoms that were tried. Unlike the time, it is the same on all machines.
+    ``rank``: a key that sorts the lemmas that were offered, the most promising first.
+    ``effort``: the number of atoms that were examined. Unlike the time, it is the same on all machines.
     """
 
-    def __init__(self, rules: TranslatedRules, goal: Term, samples: States, is_basic: bool) -> None:
-        self._rules = rules
-        self._is_basic = is_basic
-        self._samples = [samples]
-        self._rows: dict[Scope, SampledRows] = {}
-        self._lemmas: dict[_Clause, Lemma] = {}
-        self.effort = 0
+    def __init__(self, family: Family, samples: States) -> None:
+        self.family = family
         self.rank: dict[Lemma, tuple[float, ...]] = {}
+        self.effort = 0
+        self._rules = samples.rules
+        self._samples = [samples]
+        self._tables: dict[Scope, TruthTable] = {}
+        self._lemmas: dict[_Clause, Lemma] = {}
 
-        vocabulary = rules.vocabulary
-        relations = list(relations_of(rules))
-        atoms = Atoms(rules, relations, goal)
-        narrow = {source: scope_of(vocabulary, atoms, source) for source in sources_of(vocabulary, relations)}
-        occurring = [source for source, scope in narrow.items() if self._samples[0].occurs(scope)]
-        self.evident = [lemma for source in narrow for lemma in evident_lemmas(vocabulary, atoms, source)]
-        if is_basic:
-            scopes = list(basic_scopes(vocabulary, atoms, list(narrow)))
-        else:
-            scopes = [*narrow.values(), *wider_scopes(vocabulary, atoms, occurring)]
-        # What a narrow scope can say, a wide one repeats with a needless premise. So the narrow ones come first.
-        self._groups = [[scope for scope in scopes if scope.width == width] for width in (1, 2)]
-
-    def excluding(self, state: Sample, cause: Cause) -> list[Lemma]:
-        """Return some of the cheapest new candidates that are false in ``state``, about ``cause`` if possible."""
-        cti = States(self._rules, [state])
-        lemmas = [] if self._is_basic else self._cheapest(cti, cause, MAX_COST_OF_CAUSES)
-        return lemmas or self._cheapest(cti, None, MAX_COST)
+    def excluding(self, state: Sample, cause: Cause | None) -> list[Lemma]:
+        """Return some of the cheapest new candidates that are false in ``state``."""
+        counterexample = States(self._rules, [state])
+        about_cause = cache(partial(self._searches, counterexample, cause))
+        about_state = cache(partial(self._searches, counterexample, None))
+        for position, (budgets, is_about_cause) in enumerate(self.family.rounds):
+            searches = about_cause if is_about_cause else about_state
+            lemmas = []
+            for scope, budget in budgets.items():
+                lemmas += self._best(scope, searches(scope), budget, position)
+            if lemmas:
+                return lemmas
+        return []
 
     def admit(self, samples: Sequence[Sample]) -> list[Lemma]:
-        """Add samples, and return the candidates that they refute."""
+        """Add samples, and return the candidates that are refuted."""
+        if not samples:
+            return []
         states = States(self._rules, samples)
         self._samples.append(states)
-        for scope, rows in self._rows.items():
-            rows.add(states.truths(scope))
-        return [lemma for one, lemma in self._lemmas.items() if self._rows[one.scope].uncovered(one.atoms, one.truths)]
+        for scope, table in self._tables.items():
+            table.add(states.truths(scope))
+        offered = self._lemmas.items()
+        return [lemma for (scope, atoms, truths), lemma in offered if self._tables[scope].has_row_with(atoms, truths)]
 
-    def counterexamples(self, lemma: Lemma, simulation: Simulation) -> list[Sample]:
+    def refuting_states(self, lemma: Lemma, simulation: Simulation) -> list[Sample]:
         """Search for reachable states that refute a candidate, by runs from those that nearly do."""
         clause = next((clause for clause, other in self._lemmas.items() if other is lemma), None)
         if clause is None:
             return []
         _, *near = self._samples[0].nearly_with(*clause)
         states = simulation.states_after([group for group in near if group], REFUTING_RUNS)
-        return States(self._rules, states).nearly_with(*clause)[0][:MAX_ROWS] if states else []
+        if not states:
+            return []
+        refuting, *_ = States(self._rules, states).nearly_with(*clause)
+        return refuting[:MAX_ROWS]
 
-    def _cheapest(self, cti: States, cause: Cause | None, limit: int) -> list[Lemma]:
-        searches = cache(partial(self._searches, cti, cause))
-        for cost, group in product(range(limit + 1), self._groups):
-            lemmas = []
-            for scope in group:
-                if (budget := _budget(scope, cost, cause is not None)) is not None:
-                    rank = cause is None, cost, scope.width, -len(scope.variables)
-                    lemmas += self._best(scope, searches(scope), budget, rank)
-            if lemmas:
-                return lemmas
-        return []
-
-    def _searches(self, cti: States, cause: Cause | None, scope: Scope) -> Mapping[Row, HittingSets]:
-        rows = cti.rows(scope, cause)
-        if rows and scope not in self._rows:
-            self._rows[scope] = SampledRows(len(scope.atoms) + 1)
+    def _table(self, scope: Scope) -> TruthTable:
+        if scope not in self._tables:
+            table = TruthTable(len(scope.atoms))
             for states in self._samples:
-                self._rows[scope].add(states.truths(scope))
+                table.add(states.truths(scope))
+            self._tables[scope] = table
+        return self._tables[scope]
 
+    def _searches(self, counterexample: States, cause: Cause | None, scope: Scope) -> Mapping[Row, HittingSets]:
+        """Return a search for each row of the counterexample that some clause can exclude."""
+        check_deadlines()
         searches = {}
-        for row in rows:
-            sets = HittingSets(self._rows[scope], row.truths, dict(_costs(scope, row, cause is not None)))
+        for row in counterexample.rows(scope, cause):
+            costs = scope.costs(row.truths, row.usable, is_about_cause=cause is not None)
+            sets = HittingSets(self._table(scope), row.truths, costs)
             if sets.exist:
                 searches[row] = sets
             if len(searches) == MAX_ROWS:
                 break
         return searches
 
-    def _best(
-        self, scope: Scope, searches: Mapping[Row, HittingSets], budget: int, rank: tuple[float, ...]
-    ) -> list[Lemma]:
-        clauses: dict[_Clause, float] = {}
+    def _best(self, scope: Scope, searches: Mapping[Row, HittingSets], budget: int, position: int) -> list[Lemma]:
+        """Offer the best new clauses of a scope, for the round at ``position``."""
+        ranks: dict[_Clause, tuple[float, ...]] = {}
         for row, sets in searches.items():
-            check_deadlines()
             for atoms in islice(sets.of_cost(budget), MAX_CLAUSES):
                 clause = _Clause(scope, atoms, tuple(row.truths[k] for k in atoms))
-                if clause not in self._lemmas and clause not in clauses:
-                    clauses[clause] = sets.support(atoms)
+                if clause not in self._lemmas and clause not in ranks and (support := sets.support(atoms)):
+                    ranks[clause] = position, *scope.rank(clause.literals), -support
             self.effort += sets.effort
             sets.effort = 0
 
-        best = sorted(filter(clauses.get, clauses), key=lambda clause: -clauses[clause])[:PER_SCOPE]
+        best = sorted(ranks, key=ranks.__getitem__)[:PER_SCOPE]
         for clause in best:
-            lemma = self._lemmas[clause] = _lemma(clause)
-            self.rank[lemma] = *rank, -clauses[clause]
+            lemma = self._lemmas[clause] = scope.lemma(clause.literals)
+            self.rank[lemma] = ranks[clause]
         return [self._lemmas[clause] for clause in best]
-
-
-def _budget(scope: Scope, cost: int, is_about_cause: bool) -> int | None:
-    """Return what the literals of a clause may cost, or None if no clause of the scope has this ``cost``."""
-    if is_about_cause:
-        # That two messages have one sender makes a lemma weaker, so it earns no discount.
-        budget = cost - LITERAL * max(scope.cost, len(scope.premises) - 1)
-        return budget if budget >= 0 else None
-    budget = cost - LITERAL * scope.cost
-    return budget if budget in range(0, MAX_LITERALS * LITERAL + 1, LITERAL) else None
-
-
-def _costs(scope: Scope, row: Row, is_about_cause: bool) -> Iterator[tuple[int, int]]:
-    for k in row.usable:
-        # As a premise, a majority would need a Skolem node for each node, and Z3 would not terminate.
-        if not (row.truths[k] and has_quantifier(scope.atoms[k])):
-            yield k, _cost_in_cause(scope, k) if is_about_cause else LITERAL
-
-
-def _cost_in_cause(scope: Scope, atom: int) -> int:
-    if atom in scope.side_conditions:
-        return SIDE_CONDITION
-    return FURTHER_MESSAGE if atom in scope.further_messages else LITERAL
-
-
-def _lemma(clause: _Clause) -> Lemma:
-    scope = clause.scope
-    literals = [(premise.atom, False) for premise in scope.premises]
-    literals += [(scope.atoms[k], not truth) for k, truth in zip(clause.atoms, clause.truths, strict=True)]
-    formula = z3.Or([atom if sign else z3.Not(atom) for atom, sign in literals])
-    return Lemma([pair for pair in scope.variables if mentions(formula, pair[0])], formula, literals)

@@ -19,7 +19,7 @@ from conclave.engines.every_n.translation.records import constants_of
 from conclave.engines.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term, as_bool
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.engines.every_n.validation.coded_steps import key_names
-from conclave.engines.every_n.validation.instances import Key, Table
+from conclave.engines.every_n.validation.instances import CopyTable, Key, Table, ValueTable
 
 NARROW = range(3)
 WIDE = range(-1, 4)
@@ -120,9 +120,11 @@ class SamplingInstance(SmallInstance):
     def preferred_core(
         self, step: GuardedTransition, lemma: Lemma, needed: Sequence[Lemma], others: Sequence[Lemma]
     ) -> Sequence[Lemma]:
-        """Return lemmas that rule out a violation: any of ``needed``, and few and early ``others``."""
+        """Of lemmas that are known to rule out a violation, return any of ``needed``, and few and early ``others``."""
         kept = [*needed, *others]
         core = self.core(step, lemma, kept)
+        if core is None:  # Z3 may need longer than it did for the same query before
+            core = self.core(step, lemma, kept, RLIMIT)
         if core is None:
             raise TooHard
         for other in reversed(others):
@@ -152,8 +154,10 @@ class SamplingInstance(SmallInstance):
             values = {key: self._evaluate(model, place) for key, place in places.items()}
             if leaf.value.sort == z3.BoolSort():
                 tables.append(frozenset(key for key, value in values.items() if value))
+            elif leaf.value is COPIES:
+                tables.append(CopyTable({key: copies for key, copies in values.items() if copies}))
             else:
-                tables.append({key: value for key, value in values.items() if value or leaf.value is not COPIES})
+                tables.append(ValueTable(values))
         return Sample(self._constants, tables)
 
     def _evaluate(self, model: Any, term: Term) -> Any:

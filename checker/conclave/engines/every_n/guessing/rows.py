@@ -2,34 +2,34 @@
 
 A *row* is a sampled state with a value for each variable of the scope. Rows are built as in a relational database: each
 premise joins them with the matching entries of their state, and each free variable multiplies them by its range. An
-atom is then one NumPy column. ``States.truths`` returns the matrix in which ``clauses.py`` looks for clauses.
+atom is then one NumPy column. ``States.truths`` returns the matrix in which ``hitting_sets.py`` looks for clauses.
 
 Entries are looked up by hash, and large joins are sampled. Neither is exact, which is harmless because every guessed
 lemma is proved afterwards.
 """
 
-from collections.abc import Callable, Sequence
-from functools import lru_cache, reduce
-from itertools import chain, product
+from collections.abc import Callable, Collection, Sequence
+from functools import lru_cache
+from itertools import chain, pairwise
 from typing import Any, NamedTuple
 
 import numpy as np
 import z3
 
+from conclave.base.deadline import check_deadlines
 from conclave.engines.every_n.guessing.causes import Cause
 from conclave.engines.every_n.guessing.scopes import Premise, Scope
 from conclave.engines.every_n.guessing.simulation import Sample
 from conclave.engines.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
+from conclave.engines.every_n.translation.formulas import open_quantifier
 from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
 from conclave.engines.every_n.translation.signature import NIL, Leaf, Term
-from conclave.engines.every_n.translation.term_views import TermView, name_of, view_of
+from conclave.engines.every_n.translation.term_views import TermView, name_of, subviews, view_of
 from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.validation.instances import Table
 
-MAX_ROWS = 25_000
-"""If a scope has more rows, this many are chosen at random."""
-
 _ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
+_ORIGIN = "the outer row"
 _KEY_BITS = 40
 _MULTIPLIER = 37
 _OPERATIONS: dict[int, Any] = OPERATIONS | {
@@ -95,13 +95,12 @@ class States:
             name: _Entries(leaf, [sample.tables[k] for sample in samples])
             for k, (name, leaf) in enumerate(rules.leaves.items())
         }
-        self.numbers = np.unique(np.concatenate([[0], *(entries.keys.ravel() for entries in self.entries.values())]))
 
     def occurs(self, scope: Scope) -> bool:
         return len(self._bind(scope).states) > 0
 
     def _bind(self, scope: Scope) -> "_Rows":
-        rows = _Rows(self)
+        rows = _Rows(self, scope.max_rows)
         for premise in scope.premises:
             rows.join(premise)
         for variable, kind in scope.free:
@@ -109,7 +108,7 @@ class States:
         return rows
 
     def truths(self, scope: Scope) -> Values:
-        """Return a line for each atom of a scope and an empty one, with a column for each state and assignment."""
+        """Return a line for each atom of a scope, with a column for each state and assignment."""
         rows = self._bind(scope)
         return rows.matrix(scope, rows.value)
 
@@ -128,6 +127,8 @@ class States:
         rows = self._bind(scope)
         if cause is not None:
             rows.restrict(scope, cause)
+        if scope.is_symmetric:  # the other orders give the same clauses, with other names
+            rows.keep_ascending([variable for variable, _ in scope.free])
         if not len(rows.states):
             return []
 
@@ -142,7 +143,8 @@ class States:
 class _Rows:
     """A table whose rows have a state and a value of each variable."""
 
-    def __init__(self, samples: States) -> None:
+    def __init__(self, samples: States, limit: int | None) -> None:
+        self._limit = limit
         self._samples = samples
         self.states: Values = np.arange(samples.count)
         self._variables: dict[str, Values] = {}
@@ -151,8 +153,9 @@ class _Rows:
         self._is_in_cause: dict[TermView, Values] = {}
 
     def matrix(self, scope: Scope, evaluate: Callable[[TermView], Values]) -> Values:
-        lines = np.zeros((len(scope.atoms) + 1, len(self.states)), np.bool_)
+        lines = np.zeros((len(scope.atoms), len(self.states)), np.bool_)
         for k, atom in enumerate(scope.atoms if len(self.states) else ()):
+            check_deadlines()
             lines[k] = evaluate(view_of(atom))
         return lines
 
@@ -177,11 +180,22 @@ class _Rows:
             self._is_in_cause[view] = result
         return self._is_in_cause[view]
 
+    def keep_ascending(self, variables: Sequence[Term]) -> None:
+        for first, second in pairwise(map(name_of, variables)):
+            self._select(self._variables[first] <= self._variables[second])
+
     def join(self, premise: Premise) -> None:
         """Combine each row with each entry of its state that matches the premise."""
-        entries = self._samples.entries[premise.leaf.name]
-        columns = list(zip(map(view_of, premise.keys), entries.keys, strict=True))
         names = {name_of(variable) for variable, _ in premise.variables}
+        self._join_entries(premise.leaf.name, [*map(view_of, premise.keys)], names)
+        if premise.leaf.keys[0].is_party:
+            for variable, kind in premise.variables[:2]:
+                self._select(self.value(view_of(kind.contains(variable))))
+
+    def _join_entries(self, function: str, keys: Sequence[TermView], names: Collection[str]) -> None:
+        """Join on the keys that are constants, or variables with these ``names``. Other keys match any entry."""
+        entries = self._samples.entries[function]
+        columns = list(zip(keys, entries.keys, strict=True))
         matches = np.ones(len(entries.states), np.bool_)
         for key, column in columns:
             if key.name not in names and _constant(key) is not None:
@@ -195,9 +209,6 @@ class _Rows:
             if key.name in names:
                 values = column[chosen[places]]
                 agrees &= self._variables.setdefault(key.name, values) == values
-        if premise.leaf.keys[0].is_party:
-            for variable, kind in premise.variables[:2]:
-                agrees &= self.value(view_of(kind.contains(variable)))
         self._select(agrees)
 
     def extend(self, variable: Term, low: Term, high: Term) -> None:
@@ -210,8 +221,8 @@ class _Rows:
         counts = np.maximum(ends - starts, 0)
         totals = counts.cumsum()
         total = int(counts.sum())
-        if total > MAX_ROWS:
-            picks = np.sort(np.random.default_rng(0).integers(total, size=MAX_ROWS))
+        if self._limit is not None and total > self._limit:
+            picks = np.sort(np.random.default_rng(0).integers(total, size=self._limit))
         else:
             picks = np.arange(total)
         rows = totals.searchsorted(picks, "right")
@@ -247,12 +258,35 @@ class _Rows:
         return _constant(view)
 
     def _quantified(self, view: TermView, bound: tuple[int, ...]) -> Values:
-        """Evaluate a majority, or an existential quantifier over fields of a message."""
         body = majority_body(view.term)
-        if body is None:
-            cases = product(self._samples.numbers, repeat=view.term.num_vars())
-            return reduce(np.logical_or, (self.value(view.parts[0], (*case, *bound)) for case in cases))
+        return self._exists(view, bound) if body is None else self._has_majority(view, body, bound)
 
+    def _exists(self, view: TermView, bound: tuple[int, ...]) -> Values:
+        """Evaluate an existential conjunction. A message in it has to be present, and so supplies the witnesses."""
+        rules = self._samples.rules
+        variables, body, parts = _opened(view, bound)
+
+        # Rows that differ only in variables which the body does not read have the same result.
+        read = {part.name: self._variables[part.name] for part in parts if part.name in self._variables}
+        _, distinct, spread = np.unique(_code(self.states, [*read.values()]), return_index=True, return_inverse=True)
+        cases = _Rows(self._samples, limit=None)
+        cases.states = self.states[distinct]
+        cases._variables = {name: values[distinct] for name, values in read.items()}
+        cases._variables[_ORIGIN] = np.arange(len(distinct))
+
+        for part in parts:
+            if part.name in rules.leaves and rules.leaves[part.name].message is not None:
+                cases._join_entries(part.name, part.parts, {*read, *map(name_of, variables)})
+        for variable in variables:
+            if name_of(variable) not in cases._variables:
+                kind = rules.vocabulary.kinds[name_of(variable)]
+                cases.extend(variable, kind.low, kind.high)
+
+        has_witness = np.zeros(len(distinct), np.bool_)
+        has_witness[cases._variables[_ORIGIN][cases.value(body)]] = True
+        return has_witness[spread]
+
+    def _has_majority(self, view: TermView, body: Term, bound: tuple[int, ...]) -> Values:
         electorate = electorate_in(view.term, self._samples.rules.vocabulary.electorates)
         nodes = self._samples.constants["n"][self.states]
         lead: Values = 0
@@ -262,6 +296,14 @@ class _Rows:
                 may_vote &= self.value(view_of(electorate.body), (node,)) != 0
             lead = lead + may_vote * (2 * self.value(view_of(body), (node, 0, *bound)) - 1)
         return lead > 0
+
+
+@lru_cache(maxsize=4096)
+def _opened(quantifier: TermView, bound: tuple[int, ...]) -> tuple[list[Term], TermView, list[TermView]]:
+    """Return the variables of a quantifier, its body with the values of the outer variables, and its subterms."""
+    variables, _ = open_quantifier(quantifier.term)
+    body = z3.substitute_vars(quantifier.term.body(), *reversed(variables), *map(z3.IntVal, bound))
+    return variables, view_of(body), list(subviews(body))
 
 
 @lru_cache(maxsize=4096)

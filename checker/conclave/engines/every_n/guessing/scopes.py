@@ -13,19 +13,27 @@ The basic scopes have only what the usual argument about votes needs. In the oth
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import chain, combinations_with_replacement, count, permutations
+from typing import ClassVar
 
 import z3
 
 from conclave.engines.every_n.guessing.atoms import Atoms, Reach
 from conclave.engines.every_n.guessing.relations import Relation, Typed
-from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.lemmas import Lemma, Literal, clause
+from conclave.engines.every_n.translation.formulas import has_quantifier
 from conclave.engines.every_n.translation.history import LinkHistory
 from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, N, ScalarKind, Term
 from conclave.engines.every_n.translation.vocabulary import Vocabulary
+
+LITERAL = 2
+SIDE_CONDITION = 1
+FURTHER_MESSAGE = 3
+"""The costs of atoms. Cheap clauses are tried first. A side condition only says which nodes are meant."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -48,15 +56,18 @@ class Premise:
         return self.relation(*(variable for variable, _ in self.variables))
 
 
-@dataclass(frozen=True, eq=False)
-class Scope:
-    """Premises, and ``free`` variables that they do not bind. Lemmas with a lower ``cost`` are tried first."""
+@dataclass(eq=False)
+class Scope(ABC):
+    """Premises, ``free`` variables that they do not bind, and the atoms that a clause over these variables may have."""
 
     premises: Sequence[Premise]
     free: Sequence[Typed]
-    reach: Reach
-    cost: int
-    maker: Atoms
+
+    max_rows: ClassVar[int | None] = None
+    """If the samples have more rows, this many are chosen at random."""
+
+    is_symmetric: ClassVar[bool] = False
+    """Whether exchanging free variables only exchanges atoms."""
 
     @property
     def width(self) -> int:
@@ -68,15 +79,58 @@ class Scope:
         return list({variable.get_id(): (variable, kind) for variable, kind in pairs}.values())
 
     @cached_property
+    @abstractmethod
+    def atoms(self) -> list[Term]: ...
+
+    @abstractmethod
+    def cost_of(self, atom: int, is_premise: bool, is_about_cause: bool) -> int | None:
+        """Return what it costs a clause to use the atom with this index, or None if it may not."""
+
+    @abstractmethod
+    def rank(self, literals: Sequence[Literal]) -> tuple[int, ...]:
+        """Return a key that sorts clauses of equal cost, the most promising first."""
+
+    def costs(self, truths: Sequence[bool], usable: Iterable[int], is_about_cause: bool = False) -> dict[int, int]:
+        """Return the costs of the atoms for a clause that excludes a row. Those that are true in it become premises."""
+        costs = {atom: self.cost_of(atom, truths[atom], is_about_cause) for atom in usable}
+        return {atom: cost for atom, cost in costs.items() if cost is not None}
+
+    def lemma(self, literals: Sequence[Literal]) -> Lemma:
+        return clause(self.variables, [*((premise.atom, False) for premise in self.premises), *literals])
+
+
+@dataclass(eq=False)
+class RuleScope(Scope):
+    """A scope with the atoms that the rules suggest. Its lemmas count as if they had ``cost`` further literals."""
+
+    reach: Reach
+    cost: int
+    maker: Atoms
+
+    max_rows = 25_000  # pairs of messages have far more; with fewer rows, more false clauses seem to hold
+
+    @cached_property
     def atoms(self) -> list[Term]:
         return [*self.maker.over(self.variables, self.reach), *self._has_copies()]
 
+    def cost_of(self, atom: int, is_premise: bool, is_about_cause: bool) -> int | None:
+        if is_premise and has_quantifier(self.atoms[atom]):
+            return None  # a majority would need a Skolem node for each node, and Z3 would not terminate
+        if is_about_cause and atom in self._side_conditions:
+            return SIDE_CONDITION
+        if is_about_cause and atom in self._further_messages:
+            return FURTHER_MESSAGE
+        return LITERAL
+
+    def rank(self, literals: Sequence[Literal]) -> tuple[int, ...]:
+        return (-len(self.variables),)  # with more variables, a lemma covers more cases
+
     @cached_property
-    def side_conditions(self) -> set[int]:
+    def _side_conditions(self) -> set[int]:
         return {k for k, atom in enumerate(self.atoms) if self.maker.is_side_condition(atom)}
 
     @cached_property
-    def further_messages(self) -> set[int]:
+    def _further_messages(self) -> set[int]:
         """The atoms about a message besides that of a premise."""
         if not any(premise.relation.is_message for premise in self.premises):
             return set()
@@ -87,7 +141,7 @@ class Scope:
             yield self.premises[0].leaf(*self.premises[0].keys) > 1
 
 
-class _BasicScope(Scope):
+class _BasicScope(RuleScope):
     """Relates a message to variables, to another one of its kind, or to its answer."""
 
     @cached_property
@@ -140,10 +194,10 @@ def _is_sent(relation: Relation) -> bool:
     return relation.is_history and relation.is_message
 
 
-def scope_of(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Scope:
+def scope_of(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> RuleScope:
     """Return the scope of the lemmas about one message or element."""
     reach = Reach.QUORUMS if _is_sent(source[0]) else Reach.MESSAGES
-    return Scope([_Names(vocabulary, atoms).premise(*source)], (), reach, 0, atoms)
+    return RuleScope([_Names(vocabulary, atoms).premise(*source)], (), reach, 0, atoms)
 
 
 def evident_lemmas(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Iterator[Lemma]:
@@ -169,7 +223,7 @@ def evident_lemmas(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Iter
         yield implies(premise, field < N)
 
 
-def basic_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[Scope]:
+def basic_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[RuleScope]:
     """Yield the scopes that say that a leader has a majority, that votes come from messages, and are given once."""
     names = _Names(vocabulary, atoms)
     nodes = [names.variable(vocabulary.node_kind) for _ in range(2)]
@@ -190,24 +244,24 @@ def basic_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]
             yield _BasicScope([one], (), Reach.MESSAGES, 0, atoms)
 
 
-def wider_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[Scope]:
+def wider_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[RuleScope]:
     """Yield the scopes about nodes, about a source and a further node, and about two sources."""
     node = vocabulary.node_kind
-    yield Scope((), [_Names(vocabulary, atoms).variable(node)], Reach.QUORUMS, -1, atoms)
+    yield RuleScope((), [_Names(vocabulary, atoms).variable(node)], Reach.QUORUMS, -1, atoms)
     for other in (node, *(vocabulary.declared[id(party)] for party in vocabulary.cls.declared_parties.values())):
         names = _Names(vocabulary, atoms)
-        yield Scope((), [names.variable(node), names.variable(other)], Reach.MESSAGES, 0, atoms)
+        yield RuleScope((), [names.variable(node), names.variable(other)], Reach.MESSAGES, 0, atoms)
 
     for source in sources:
         names = _Names(vocabulary, atoms)
-        yield Scope([names.premise(*source)], [names.variable(node)], Reach.SETS, 1, atoms)
+        yield RuleScope([names.premise(*source)], [names.variable(node)], Reach.SETS, 1, atoms)
 
     without_sets = [source for source in sources if not source[0].has_sets]  # their pairs are too many
     for first, second in combinations_with_replacement(without_sets, 2):
         if first[0].is_history == second[0].is_history:
             names = _Names(vocabulary, atoms)
-            yield Scope([names.premise(*first), names.premise(*second)], (), Reach.FIELDS, 1, atoms)
+            yield RuleScope([names.premise(*first), names.premise(*second)], (), Reach.FIELDS, 1, atoms)
         if first[0].is_history and second[0].is_history and first[1][:1] == second[1][:1]:
             names = _Names(vocabulary, atoms)
             one = names.premise(*first)
-            yield Scope([one, names.premise(*second, one.variables[:1])], (), Reach.FIELDS, 0, atoms)
+            yield RuleScope([one, names.premise(*second, one.variables[:1])], (), Reach.FIELDS, 0, atoms)

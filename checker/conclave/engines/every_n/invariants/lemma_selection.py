@@ -113,6 +113,16 @@ class LemmaSelector:
         ]
         return self._first_core(formulas, attempts)
 
+    def refute_patiently(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
+        """Like ``refute_quickly``, with each seed, for a query whose failure would cost a lemma.
+
+        Z3's simplifier orders operands by the ids of terms, which depend on all that the process has done before. So
+        one attempt may succeed in one run and diverge in the next.
+        """
+        attempts = [_Attempt(lemmas, use_mbqi, FIRST_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+        core = self.refute_quickly(formulas, lemmas)
+        return self._first_core(formulas, attempts) if core is None else core
+
     def refute_selected(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute_quickly``, with further attempts that suit lemmas which claim that something exists."""
         plain = _Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)

@@ -14,8 +14,8 @@ from typing import Any
 
 import z3
 
-from conclave.engines.every_n.invariants.lemmas import Lemma
-from conclave.engines.every_n.invariants.wording import Wording, as_implication, class_and_fields
+from conclave.engines.every_n.invariants.lemmas import Lemma, has_passed
+from conclave.engines.every_n.invariants.wording import Wording, as_implication, class_and_fields, quantifier_parts
 from conclave.engines.every_n.translation.formulas import has_quantifier
 from conclave.engines.every_n.translation.records import RecordKind, RecordValue
 from conclave.engines.every_n.translation.signature import Leaf, ScalarKind, Term, is_term
@@ -182,23 +182,36 @@ class LemmaSource(Wording):
         try:
             return f"{self.element(element)} {negation}in {self.collection(leaf, owners)}"
         except NotPython:
-            return f"{negation}any({self._matches(leaf, keys, {})})"
+            return f"{negation}any({self._matches(leaf, keys)})"
 
     def copies(self, leaf: Leaf, keys: Sequence[Term]) -> str:
         owners, message = self.split(leaf, keys)
         try:
             return f"{self.collection(leaf, owners)}.count({self.element(message)})"
         except NotPython:
-            return f"sum({self._matches(leaf, keys, {})})"
+            return f"sum({self._matches(leaf, keys)})"
 
-    def _matches(self, leaf: Leaf, keys: Sequence[Term], unbound: dict[str, ScalarKind]) -> str:
+    def _matches(self, leaf: Leaf, keys: Sequence[Term]) -> str:
         owners, element = self.split(leaf, keys)
-        return f"{' and '.join(self._match('one', element, unbound))} for one in {self.collection(leaf, owners)}"
+        return f"{' and '.join(self._match('one', element, {}))} for one in {self.collection(leaf, owners)}"
 
-    def for_some(self, field: Term, atom: Term) -> str:
-        entry = self.entry_in(atom)
-        assert entry is not None
-        return f"any({self._matches(*entry, {name_of(field): self.vocabulary.kinds[name_of(field)]})})"
+    def quantified(self, atom: Term, is_true: bool) -> str:
+        names, conditions, claim = quantifier_parts(atom)
+        kinds = {name_of(name): self.vocabulary.kinds[name_of(name)] for name in names}
+        unbound = {name: kind for name, kind in kinds.items() if kind is not self.vocabulary.node_kind}
+        nodes = [name for name in names if name_of(name) not in unbound]
+        clauses = [f"for {self.term(node)} in {self._domain(self.vocabulary.node_kind)}" for node in nodes]
+        if unbound:  # the first condition is about a message with these parts
+            clauses += self._bind(conditions.pop(0), unbound, iter(["other"])) or []
+
+        tests = " and ".join(map(self.literal, conditions))
+        if claim is not None:
+            return f"all({self.literal(claim)} {' '.join(clauses)}{f' if {tests}' if tests else ''})"
+        return f"{'' if is_true else 'not '}any({tests or 'True'} {' '.join(clauses)})"
+
+    def on_the_way(self, nodes: Sequence[Term], is_true: bool) -> str:
+        test = self._value(has_passed(*nodes))
+        return test if is_true else f"not {test}"
 
     def majority(self, vote: str, may_vote: str) -> str:
         nodes = f"for w in {self._domain(self.vocabulary.node_kind)}"

@@ -1,14 +1,9 @@
-"""Reachable states of small instances, from which lemmas are inferred.
+"""Reachable states of a compiled model, and random values of its types, for validation and diagnosis.
 
-``sample_instances`` compiles the model for a few values of n, with small fault budgets, and steps many states at once
-with NumPy. It takes the first states breadth first, and reaches deeper ones by random walks. If lemmas may mention
-history variables, it samples whole runs instead. All randomness is seeded, so the samples are repeatable.
-
-Inferred lemmas are proved afterwards, so soundness does not depend on the sample.
+``StateSample`` steps many states at once with NumPy. It takes the first states breadth first, and reaches deeper ones
+by random walks. All randomness is seeded, so the samples are repeatable.
 """
 
-from collections.abc import Iterator
-from contextlib import suppress
 from functools import partial
 from itertools import islice
 from random import Random
@@ -17,39 +12,16 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import ConclaveError
-from conclave.engines.every_n.invariants.structures import SampledStates, ValueColumn
-from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
-from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, resized
 from conclave.language.data.types import Plain, Type
-from conclave.language.model import InitialKind, InitialValues, Model
-from conclave.language.rules import IGNORES_BOUNDS, RuleKind
-from conclave.semantics.compiler.compile import compile_model
-from conclave.semantics.traces.absolute_counters import absolute_model
+from conclave.language.model import InitialKind, InitialValues
+from conclave.language.rules import RuleKind
 from conclave.semantics.transitions.batch import BatchEvaluator, Rows
 from conclave.semantics.transitions.system import count_initial
 
-MAX_STATES = 1000
-"""Approximate number of states that breadth-first search collects per instance."""
-
-WALKERS = 40
-WALK_LENGTH = 40
-"""If the search is incomplete, ``WALKERS`` random walks of this length continue from its states."""
-
-RUNS = 300
-STEPS_PER_NODE = 20
-"""History variables need whole runs: ``RUNS`` random runs are sampled, with this many steps per node."""
-
-INT_LIMIT = 8
-"""The least size that an open ``int`` gets in a sampled instance."""
-
 NONE_PROBABILITY = 0.3
 """The probability that a random value of an optional type is None."""
-
-FAULT_BUDGET = 2
-"""Number of times that each fault may occur in a sampled instance."""
 
 MAX_INITIAL_STATES = 5000
 """Maximum number of initial states. If there are more, this many are chosen at random."""
@@ -177,67 +149,3 @@ def random_value(typ: Type, random: Random, counter_values: int | None = None) -
     if isinstance(typ, types.CounterType) and counter_values is not None:
         return random.randrange(counter_values)
     return typ.at(random.randrange(typ.size))
-
-
-def sample_instances(
-    model: Model, rules: TranslatedRules, nodes: int, with_faults: bool = False
-) -> Iterator[SampledStates]:
-    """Yield reachable states of the instances with up to ``nodes`` nodes and a small fault budget."""
-    faults = [name for name, parameter in model.declared_parameters.items() if parameter.unlimited]
-    budgets = [name for name in faults if with_faults or not 0 <= model.parameters[name] <= FAULT_BUDGET]
-    int_limit = max(INT_LIMIT, rules.vocabulary.min_int_limit)
-    for n in range(rules.vocabulary.min_nodes, max(nodes, rules.vocabulary.min_nodes) + 1):
-        small = type(model)(**{**model.parameters, "n": n})
-        for name in budgets:
-            with suppress(ConclaveError):
-                small = type(model)(**{**small.parameters, name: FAULT_BUDGET})
-        if rules.histories:
-            small = absolute_model(small)
-        if Size(INT_SIZE) in open_sizes(small):  # a proof ignores bounds, so lemmas must hold beyond them
-            with suppress(ConclaveError):
-                small = resized(small, dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), int_limit))
-            vars(small)[IGNORES_BOUNDS] = True
-
-        yield _sample_runs(small, rules) if rules.histories else _sample_states(small, rules)
-
-
-def _sample_states(model: Model, rules: TranslatedRules) -> SampledStates:
-    """Sample states breadth first and, if that does not find them all, by random walks to states farther away."""
-    batches = BatchEvaluator(compile_model(model, []))
-    sample = StateSample(batches, MAX_STATES)
-    if not sample.complete:
-        rows = sample.rows[:: 1 + len(sample) // WALKERS]
-        for _ in range(WALK_LENGTH):
-            rows, _ = sample.random_step(rows)
-            sample.add(rows)
-    return SampledStates(model, _variable_values(batches, sample.rows), rules)
-
-
-def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
-    """Sample whole runs, which history variables need."""
-    batches = BatchEvaluator(compile_model(model, []))
-    sample = StateSample(batches, 1)
-    rows = sample.initial[np.arange(RUNS) % len(sample.initial)]
-    levels = [rows]
-    last = np.arange(RUNS)
-    predecessors = [last]
-
-    for _ in range(STEPS_PER_NODE * model.parameters["n"]):
-        rows, survivors = sample.random_step(rows)
-        levels.append(rows)
-        predecessors.append(last[survivors])
-        last = np.arange(len(rows)) + sum(map(len, levels[:-1]))
-
-    values = _variable_values(batches, np.concatenate(levels))
-    return SampledStates(model, values, rules, np.concatenate(predecessors).tolist())
-
-
-def _variable_values(batches: BatchEvaluator, rows: Rows) -> dict[str, ValueColumn]:
-    values: dict[str, ValueColumn] = {}
-    for name, (value_type, cells) in batches.system.places.items():
-        columns = [rows[:, batches.columns[cell]] for cell in cells if cell in batches.columns]
-        matrix = np.concatenate(columns, axis=1) if columns else rows[:, :0]
-        _, first, inverse = np.unique(matrix, axis=0, return_index=True, return_inverse=True)
-        states = [batches.cells(rows[k]) for k in first]
-        values[name] = [value_type.join([state[cell] for cell in cells]) for state in states], inverse.reshape(-1)
-    return values

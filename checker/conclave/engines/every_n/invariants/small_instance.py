@@ -16,10 +16,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import GaveUp, check_deadlines
-from conclave.engines.every_n.invariants.lemma_text import describe_state
 from conclave.engines.every_n.invariants.lemmas import Lemma
-from conclave.engines.every_n.invariants.structures import CounterexampleToInduction
 from conclave.engines.every_n.translation.formulas import open_quantifier, outermost_quantifiers, range_of, subterms
 from conclave.engines.every_n.translation.majorities import (
     MAJORITY,
@@ -31,13 +28,9 @@ from conclave.engines.every_n.translation.majorities import (
 from conclave.engines.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.engines.smt.solvers import check
-from conclave.language.party import OneParty
 
 COUNTER_VALUES = 3
 """Number of values that an unbounded counter has in a small instance."""
-
-MAX_ENTRIES = 200
-"""The description of a state omits variables with more entries than this."""
 
 RLIMIT = 1_000_000
 """Z3's resource limit for showing that a set of lemmas suffices (about a third of a second)."""
@@ -45,19 +38,6 @@ RLIMIT = 1_000_000
 MIN_EXAMPLE_NODES = 2
 MAX_EXAMPLE_NODES = 3
 """The range of the number of nodes in a state that is shown to the user."""
-
-
-def describe_example(rules: TranslatedRules, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> str | None:
-    """Describe a state with few nodes that satisfies ``formulas`` and the lemmas, or return None if none is found.
-
-    Entries that have their initial value are omitted.
-    """
-    for nodes in range(max(MIN_EXAMPLE_NODES, rules.vocabulary.min_nodes), MAX_EXAMPLE_NODES + 1):
-        instance = SmallInstance(rules, nodes)
-        entries = instance.nearest_state(formulas, assumed)
-        if entries is not None:
-            return describe_state(entries, rules.leaves, instance.parties)
-    return None
 
 
 class SmallInstance:
@@ -83,65 +63,6 @@ class SmallInstance:
         self._solver = z3.SimpleSolver()
         self._solver.add(*map(self._ground, rules.facts), *finite_majority_facts(nodes))
 
-    @property
-    def parties(self) -> dict[int, str]:
-        """The name of each external process, by its number."""
-        vocabulary = self.rules.vocabulary
-        titles = {}
-        for party in vocabulary.cls.declared_parties.values():
-            for k, number in enumerate(self._ranges[vocabulary.declared[id(party)]]):
-                titles[number] = party.title if isinstance(party, OneParty) else f"{party.title} {k}"
-        return titles
-
-    def counterexample(
-        self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]
-    ) -> CounterexampleToInduction | None:
-        """Return a state that satisfies ``assumed`` and from which ``step`` violates ``lemma``, or None."""
-        if lemma in assumed and not step.changes(lemma.formula):
-            return None
-
-        result = self._check(self._violation(step, lemma, assumed), assumed, rlimit=0)
-        if result == z3.unknown:
-            raise GaveUp(f"Z3 gave up: {self._solver.reason_unknown()}")
-        if result == z3.unsat:
-            return None
-        return CounterexampleToInduction(self._solver.model(), self._nodes, self.rules.leaves, self._ranges)
-
-    def nearest_state(self, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> list[tuple[Term, Term]] | None:
-        """Return a state that satisfies ``formulas`` and ``assumed``, as (entry, value) pairs, or None.
-
-        As many entries as possible keep their initial value, and these are omitted.
-        """
-        assumptions = [self._flag(object(), self._constraints(formulas)), *self._assume(assumed)]
-        self._solver.set("rlimit", RLIMIT)
-        if check(self._solver, *assumptions) != z3.sat:
-            return None
-
-        # Fix the entries one by one, greedily: each keeps its initial value if the choices so far allow it.
-        changed = []
-        for leaf in self.rules.leaves.values():
-            if leaf in self.rules.identifiers:
-                continue
-            ranges = [self.values(kind.sort, kind) for kind in leaf.keys]
-            if prod(map(len, ranges)) > MAX_ENTRIES:
-                continue
-            for keys in product(*ranges):
-                check_deadlines()
-                place = leaf(*keys)
-                is_initial = self._ground(place == self.rules.initially.after(place))
-                if check(self._solver, *assumptions, is_initial) == z3.sat:
-                    assumptions.append(is_initial)
-                elif check(self._solver, *assumptions) == z3.sat:
-                    value = self._solver.model().eval(place, True)
-                    assumptions.append(place == value)
-                    changed.append((place, value))
-
-        # Z3 gives None some integer, which is shown as None again.
-        none_value = NIL
-        if check(self._solver, *assumptions) == z3.sat:
-            none_value = self._solver.model().eval(NIL, True)
-        return [(place, NIL if value.eq(none_value) else value) for place, value in changed]
-
     def may_violate(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> bool:
         """Return whether Z3 finds a counterexample to induction in time."""
         return bool(self._check(self._violation(step, lemma, assumed), assumed, RLIMIT) == z3.sat)
@@ -161,12 +82,11 @@ class SmallInstance:
         solver.add(self._solver.assertions())
         return solver
 
-    def core(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
+    def core(
+        self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma], rlimit: int = RLIMIT
+    ) -> Sequence[Lemma] | None:
         """Return a subset of ``assumed`` under which ``step`` preserves ``lemma``, or None if Z3 finds none in time."""
-        return self._core(self._violation(step, lemma, assumed), assumed)
-
-    def minimal_core(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Sequence[Lemma]:
-        return self._minimal_core(self._violation(step, lemma, assumed), assumed)
+        return self._core(self._violation(step, lemma, assumed), assumed, rlimit)
 
     def refute(self, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
         """Return a minimal subset of ``assumed`` that contradicts ``formulas``, or None if they are satisfiable."""
@@ -175,36 +95,35 @@ class SmallInstance:
         self._solver.add(*self._constraints(formulas))
         minimal = None
         if self._check([], assumed, RLIMIT) != z3.sat:
-            minimal = self._minimal_core([], assumed)
+            minimal = self._minimal_core(assumed)
         self._solver.pop()
         return minimal
 
-    def _minimal_core(self, flags: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma]:
+    def _minimal_core(self, assumed: Sequence[Lemma]) -> Sequence[Lemma]:
         """Shrink ``assumed`` to a minimal core by deletion. Return all of it if it is not known to suffice.
 
         The result does not depend on the cores that Z3 reports, which vary with its earlier queries.
         """
-        core = self._core(flags, assumed)
+        core = self._core([], assumed)
         if core is None:
             return assumed
 
         kept = assumed
         for lemma in reversed(assumed):
             others = [other for other in kept if other is not lemma]
-            smaller = self._core(flags, others) if lemma in core else core
+            smaller = self._core([], others) if lemma in core else core
             if smaller is not None:
                 core = smaller
                 kept = others
         return kept
 
-    def _core(self, flags: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
-        if self._check(flags, assumed, RLIMIT) != z3.unsat:
+    def _core(self, flags: Sequence[Term], assumed: Sequence[Lemma], rlimit: int = RLIMIT) -> Sequence[Lemma] | None:
+        if self._check(flags, assumed, rlimit) != z3.unsat:
             return None
         core = {flag.get_id() for flag in self._solver.unsat_core()}
         return [lemma for lemma in assumed if self._flags[lemma].get_id() in core]
 
     def _check(self, flags: Sequence[Term], assumed: Sequence[Lemma], rlimit: int) -> Any:
-        """An ``rlimit`` of 0 means no limit."""
         self._solver.set("rlimit", rlimit)
         return check(self._solver, *flags, *self._assume(assumed))
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import z3
 
-from conclave.engines.every_n.invariants.lemmas import Lemma
+from conclave.engines.every_n.invariants.lemmas import Lemma, Literal, has_passed
 from conclave.engines.every_n.translation.formulas import open_quantifier
 from conclave.engines.every_n.translation.history import History
 from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
@@ -35,14 +35,20 @@ _COMPARISONS = {
 
 _MIRRORED = str.maketrans("<>", "><")
 
-Literal = tuple[Term, bool]
-
 
 def as_implication(lemma: Lemma) -> tuple[list[Literal], list[Literal]]:
     """Split a clause into premises and alternative conclusions, of which there is at least one."""
     ordered = sorted(lemma.literals, key=lambda literal: literal[1])
     count = min(sum(not is_true for _, is_true in ordered), len(ordered) - 1)
     return [(atom, not is_true) for atom, is_true in ordered[:count]], ordered[count:]
+
+
+def quantifier_parts(quantifier: Term) -> tuple[list[Term], list[Term], Term | None]:
+    """Return the variables of a guessed quantifier, its conditions without their types, and a universal's claim."""
+    names, body = open_quantifier(quantifier)
+    if quantifier.is_forall():
+        return names, body.arg(0).children()[len(names) :], body.arg(1)
+    return names, body.children()[len(names) :], None
 
 
 class Wording:
@@ -78,6 +84,10 @@ class Wording:
     def literal(self, atom: Term, is_true: bool = True) -> str:
         if z3.is_not(atom):
             return self.literal(atom.arg(0), not is_true)
+        if z3.is_quantifier(atom) and majority_body(atom) is None:
+            return self.quantified(atom, is_true)
+        if nodes := _ring_interval(atom):
+            return self.on_the_way(nodes, is_true)
         if entry := self.entry_in(atom):
             return self.membership(*entry, is_true)
         if z3.is_select(atom):
@@ -104,9 +114,6 @@ class Wording:
             if electorate := electorate_in(formula, self.vocabulary.electorates):
                 return self.majority(self.literal(vote.arg(1)), self.literal(electorate.contains(node)))
             return self.majority(self.literal(vote), "")
-        if z3.is_quantifier(formula):
-            (field,), body = open_quantifier(formula)
-            return self.for_some(field, body.arg(1))
         if z3.is_and(formula) or z3.is_or(formula):
             parts = [self.literal(part) for part in formula.children()] or [str(z3.is_and(formula))]
             if z3.is_and(formula):
@@ -195,8 +202,14 @@ class Wording:
     def majority(self, vote: str, may_vote: str) -> str:
         return f"{vote} for a majority of the nodes w{f' with {may_vote}' if may_vote else ''}"
 
-    def for_some(self, field: Term, atom: Term) -> str:
-        return f"{self.literal(atom)} for some {self.term(field)}"
+    def quantified(self, atom: Term, is_true: bool) -> str:
+        names, conditions, _ = quantifier_parts(atom)
+        text = " and ".join(map(self.literal, conditions))
+        return f"(for {'some' if is_true else 'no'} {', '.join(map(self.term, names))}: {text})"
+
+    def on_the_way(self, nodes: Sequence[Term], is_true: bool) -> str:
+        start, node, target = map(self.term, nodes)
+        return f"{node} {self.is_in[is_true]} the ring's interval [{start}, {target})"
 
     def element(self, value: Any) -> str:
         if is_term(value):
@@ -220,6 +233,17 @@ class Wording:
 
     def record_name(self, record: RecordValue) -> str:
         return record.kind.name
+
+
+def _ring_interval(atom: Term) -> Sequence[Term]:
+    """Return the arguments of ``has_passed`` if it has made the atom, and otherwise nothing."""
+    if not z3.is_app_of(atom, z3.Z3_OP_ITE):
+        return ()
+    operands = [operand for comparison in atom.arg(1).children() for operand in comparison.children()]
+    if len(operands) != 4 or not all(map(z3.is_int, operands)):
+        return ()
+    start, node, _, target = operands
+    return (start, node, target) if atom.eq(has_passed(start, node, target)) else ()
 
 
 def class_and_fields(value: Any) -> tuple[type | None, Mapping[str, Any]]:

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, cast
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.certificate import certificate_text, verify, with_limits
 from conclave.engines.every_n.coverage import Coverage
-from conclave.engines.every_n.diagnosis.ends import explain_end
+from conclave.engines.every_n.diagnosis.ends import describe_example, explain_end
 from conclave.engines.every_n.diagnosis.repetition import explain_repetition
 from conclave.engines.every_n.guessing.instance import TooHard
 from conclave.engines.every_n.invariants.goals import (
@@ -30,7 +30,6 @@ from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.patterns import with_patterns
 from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_inductive
-from conclave.engines.every_n.invariants.small_instance import describe_example
 from conclave.engines.every_n.termination.conditions import (
     FULFILLED_INITIALLY,
     EndLemma,
@@ -44,7 +43,6 @@ from conclave.engines.every_n.termination.guessing.source import Methods
 from conclave.engines.every_n.termination.measures import Measure, measures_of
 from conclave.engines.every_n.termination.ranking_decrease import check_ranking
 from conclave.engines.every_n.termination.stored_measures import measure_lines, read_measures
-from conclave.engines.every_n.translation.signature import Term
 from conclave.engines.every_n.translation.transitions import translate_rules, with_histories
 from conclave.engines.every_n.validation.validator import Validator
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -239,16 +237,11 @@ class TerminationProver:
                 return variant, used
         if vc.is_about_end:
             raise NotProved(explain_end(self._model, self._rules, vc, lemmas, conditions.prevents_end))
-        raise self._failure(vc.problem, vc.formulas, lemmas)
 
-    def _failure(self, problem: str, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> NotProved:
-        state = describe_example(self._rules, formulas, lemmas)
-        message = f"{problem}, and no lemma rules this out"
-        if state:
-            message += f". In such a state, which need not be reachable, {state}; all else is as it begins"
-        elif state is not None:
-            message += ". In such a state, all is as it begins"
-        return NotProved(message)
+        message = f"{vc.problem}, and no lemma rules this out"
+        if state := describe_example(self._model, self._rules, vc, lemmas):
+            message += f". In such a state, which need not be reachable, {state}"
+        raise NotProved(message)
 
     def describe(self, proof: TerminationProof) -> list[str]:
         """Describe the measures of a proof in order, and then its lemmas."""

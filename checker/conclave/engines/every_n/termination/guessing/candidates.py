@@ -15,10 +15,11 @@ from typing import NamedTuple
 import numpy as np
 import z3
 
-from conclave.engines.every_n.guessing.simulation import Simulation, Transition
+from conclave.base.deadline import check_deadlines
+from conclave.engines.every_n.guessing.predicates import NODE_NAMES, Message, Predicates
+from conclave.engines.every_n.guessing.related_types import COMPARISONS
+from conclave.engines.every_n.guessing.simulation import Sample, Simulation, Transition
 from conclave.engines.every_n.invariants.structures import Values
-from conclave.engines.every_n.termination.guessing.predicates import NODE_NAMES, Message, Predicates
-from conclave.engines.every_n.termination.guessing.truths import TermValues
 from conclave.engines.every_n.termination.measures import Measure, primed_name
 from conclave.engines.every_n.translation.formulas import symbols_in
 from conclave.engines.every_n.translation.signature import Leaf, N, ScalarKind, Term
@@ -28,8 +29,6 @@ from conclave.language.lemmas import MeasureOptions
 
 LOWERS = -1
 RAISES = 1
-
-_COMPARISONS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT)
 
 
 class Candidate(NamedTuple):
@@ -55,6 +54,29 @@ class Candidate(NamedTuple):
             predicates.vocabulary.variable(primed_name(name), kind)
         options = MeasureOptions(self.by is not None, self.reverse, self.lowered_by)
         return Measure("", variables, self.value, len(nodes), options=options)
+
+
+class TermValues:
+    """The values of terms about ``arity`` nodes. Each sample is evaluated once.
+
+    ``alias``: another name of the first node.
+    """
+
+    def __init__(self, simulation: Simulation, terms: Sequence[Term], arity: int, alias: str = "") -> None:
+        self._alias = alias
+        self._evaluate = simulation.evaluator(*terms) if terms else lambda *_: ()
+        self._arity = arity
+        self._known: dict[int, tuple[Sample, Values]] = {}  # without the sample, Python reuses its id
+
+    def __call__(self, sample: Sample) -> Values:
+        """Return a row for each tuple of nodes, in lexicographic order, with a column for each term."""
+        if id(sample) not in self._known:
+            check_deadlines()
+            tuples = product(range(sample.constants["n"]), repeat=self._arity)
+            names = (self._alias, *NODE_NAMES)
+            rows = [self._evaluate(sample, dict(zip(names, nodes[:1] + nodes, strict=False))) for nodes in tuples]
+            self._known[id(sample)] = sample, np.array(rows, np.int16)
+        return self._known[id(sample)][1]
 
 
 def effects(changes: Values, ranks: Values | None = None) -> Values:
@@ -114,7 +136,7 @@ class NodeCandidates:
         rules = self._predicates.rules
         bounds = [z3.IntVal(0)] if kind in rules.vocabulary.unbounded else [kind.low, kind.high - 1]
         for view in subviews(z3.And([step.mentioned for step in rules.steps])):
-            if view.operator in _COMPARISONS and entry.decl().name() in symbols_in(view.term):
+            if view.operator in COMPARISONS and entry.decl().name() in symbols_in(view.term):
                 constants = [part.term for part in view.parts if _depends_on_n_alone(part.term)]
                 bounds += [constant + offset for constant in constants for offset in (-1, 0, 1)]
         return list({bound.get_id(): bound for bound in map(z3.simplify, bounds)}.values())

@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 
 import z3
 
+from conclave.engines.every_n.guessing.predicates import Predicates
 from conclave.engines.every_n.invariants.lemmas import Lemma
-from conclave.engines.every_n.termination.guessing.predicates import Predicates
-from conclave.engines.every_n.termination.guessing.source import Sentences
+from conclave.engines.every_n.invariants.wording import Wording
 from conclave.engines.every_n.translation.signature import NIL, ScalarKind, Term
 from conclave.engines.every_n.translation.term_views import name_of, subviews
 
@@ -18,7 +18,7 @@ class Extremes:
 
     def __init__(self, predicates: Predicates) -> None:
         self._predicates = predicates
-        self._sentences = Sentences(predicates.rules)
+        self._wording = Wording(predicates.rules)
         self._x, self._y, _ = predicates.nodes
         self._is_live = [] if predicates.alive is None else [predicates.alive(self._x)]
         self._orders = {"highest": self._y <= self._x, "lowest": self._x <= self._y}
@@ -44,7 +44,7 @@ class Extremes:
         for leaf in predicates.rules.identifiers:
             if leaf in predicates.maps:
                 for is_end in predicates.states_of(leaf(self._x), leaf.value):
-                    sentence = f"Some node x has {self._sentences.literal(is_end)}."
+                    sentence = f"Some node x has {self._wording.literal(is_end)}."
                     yield _lemma(predicates.exists([self._x], is_end), sentence)
 
     def _by_state(self) -> Iterator[list[Lemma]]:
@@ -67,7 +67,7 @@ class Extremes:
             ("smallest", "highest"),
         ):
             wins = entry > rival if end == "largest" else entry < rival
-            claim = f"is the {word} of those with the {end} {self._sentences.term(entry)}"
+            claim = f"is the {word} of those with the {end} {self._wording.term(entry)}"
             yield self._extreme(conditions, z3.Or(wins, z3.And(entry == rival, self._orders[word])), claim)
 
     def _extreme(self, conditions: Sequence[Term], beats: Term, claim: str) -> Lemma:
@@ -76,7 +76,7 @@ class Extremes:
         rival = [z3.substitute(condition, (self._x, self._y)) for condition in own]
         is_rival = z3.And(self._predicates.node.contains(self._y), *rival)
         is_extreme = z3.ForAll([self._y], z3.Implies(is_rival, z3.And(*own, beats)))
-        premise = " and ".join(map(self._sentences.literal, own))
+        premise = " and ".join(map(self._wording.literal, own))
         sentence = f"If nodes x have {premise}, one of them {claim}." if own else f"Some node x {claim}."
         return _lemma(self._predicates.exists([self._x], is_extreme), sentence)
 

@@ -13,41 +13,47 @@ from typing import NamedTuple
 import z3
 
 from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.candidates import Candidates
+from conclave.engines.every_n.guessing.families import about_nodes
 from conclave.engines.every_n.guessing.instance import NARROW, SamplingInstance, TooHard
+from conclave.engines.every_n.guessing.predicates import Predicates
+from conclave.engines.every_n.guessing.rows import States
+from conclave.engines.every_n.guessing.search import IMPOSSIBLE, LemmaSearch, Obligation, Premises, union
 from conclave.engines.every_n.guessing.simulation import Sample, Simulation, Transition
 from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.termination.conditions import TerminationConditions, VerificationCondition
-from conclave.engines.every_n.termination.guessing.clauses import Clauses
 from conclave.engines.every_n.termination.guessing.extremes import Extremes
-from conclave.engines.every_n.termination.guessing.predicates import Predicates
 from conclave.engines.every_n.termination.guessing.ranking import Ranking
 from conclave.engines.every_n.termination.guessing.source import Sentences
-from conclave.engines.every_n.termination.guessing.truths import Truths
 from conclave.engines.every_n.termination.measures import Measure
-from conclave.engines.every_n.translation.signature import COPIES, FALSE
+from conclave.engines.every_n.translation.signature import FALSE
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
-from conclave.engines.every_n.validation.instances import CopyTable, ValueTable
 from conclave.language.model import Model
 
 STATES = {1: 30, 2: 600, 3: 5000, 4: 1200, 5: 200}
-"""Number of sampled states, by the number of nodes."""
+"""Number of sampled states, by the number of nodes.
+
+With fewer, a measure may fit only the samples, and is refuted after its lemmas have been searched for. For Bully,
+``pytest --full -k test_the_classics_recover`` demands that the first ranking is right.
+"""
 
 SIZES = (3, 2, 1, 4)
 RING_SIZES = (4, 3, 2, 1, 5)
-"""The instances in which a guess has to hold. The last one is examined only where Z3 finds no proof for every n."""
+"""The instances in which a guess has to hold. All but the first are examined only if Z3 finds no proof for every n."""
 
 FURTHER_RUNS = 12
 """What follows a counterexample that no lemma excludes is not excluded either, so runs from it are sampled."""
 
 MAX_COUNTEREXAMPLES = 250
 MAX_RANKINGS = 15
+"""The search gives up at either limit. Lower ones lose the longest proofs, and higher ones delay *unknown*."""
 
 END_EFFORTS = (2, 8)
-"""The ends of runs are harder for Z3 than single steps, by these factors."""
+"""Factors of Z3's resource limit for the ends of runs. If they are too low, a needed extreme is missed."""
 
-_IMPOSSIBLE = Lemma((), FALSE)
-"""What a condition claims of the states that satisfy its formulas."""
+_Goals = Mapping[Obligation, VerificationCondition]
+"""The conditions of a proof. The last one is about the ends of runs."""
 
 
 class Guess(NamedTuple):
@@ -67,14 +73,6 @@ class BadEnd(Exception):
         self.lemmas = lemmas
 
 
-class _Obligation(NamedTuple):
-    """The claim that ``step`` preserves ``lemma``. A ``condition`` becomes a step that must never be enabled."""
-
-    step: GuardedTransition
-    lemma: Lemma
-    condition: VerificationCondition | None = None
-
-
 class Guesser:
     """Keeps the samples and the lemmas for all properties of a model."""
 
@@ -85,7 +83,6 @@ class Guesser:
         self._predicates = Predicates(rules)
         budgets = [leaf for leaf in rules.leaves.values() if is_budget(rules.vocabulary, leaf)]
         self._simulation = Simulation(model, rules, budgets)
-        self._truths = Truths(self._predicates, self._simulation)
         self._extra_nodes = max(0, rules.vocabulary.min_nodes - SIZES[0])
         self._states: dict[object, Sample] = {}
         self._transitions: dict[object, Transition] = {}
@@ -94,10 +91,8 @@ class Guesser:
         self._instance = cache(partial(SamplingInstance, rules, window=NARROW))
         self._selector = LemmaSelector(rules)
         self._extremes = Extremes(self._predicates)
+        self._is_proved = cache(self._holds_for_every_n)
         self._with_sentence = cache(self._describe)
-        self._assumed: list[Lemma] = []
-        self._premises: dict[tuple[int, _Obligation], Sequence[Lemma]] = {}
-        self._counterexamples = 0
 
     def _record(self, transitions: Iterable[Transition]) -> list[Sample]:
         """Keep new transitions, and return the new states. Equal states become one object, which is evaluated once."""
@@ -108,33 +103,40 @@ class Guesser:
         return list(self._states.values())[known:]
 
     @cached_property
-    def _clauses(self) -> Clauses:
-        return Clauses(self._predicates, self._truths, list(self._states.values()))
+    def _search(self) -> LemmaSearch:
+        family = about_nodes(self._predicates, may_claim_existence=True)
+        samples = States(self._rules, list(self._states.values()))
+        return LemmaSearch(self._rules, Candidates(family, samples), MAX_COUNTEREXAMPLES)
 
     def guess(self, conditions: TerminationConditions, stated: Sequence[Lemma]) -> Guess:
         """Add measures to ``conditions``. Raises ``NoRanking``, ``BadEnd`` or ``TooHard``."""
         if not self._sizes:
             raise TooHard
-        ranking = Ranking(self._predicates, self._truths, self._simulation, conditions)
-        self._counterexamples = 0
-        self._assumed += [lemma for lemma in stated if lemma not in self._assumed]
+        self._search.counterexamples = 0  # the limit is for each property
+        self._search.assume(stated)
+
+        ranking = Ranking(self._predicates, self._simulation, conditions)
         ranked = 0
         for _ in range(MAX_RANKINGS):
             for transition in self._to_rank(conditions, ranked):
                 ranking.add(transition)
             ranked = len(self._transitions)
             guessed = conditions.with_measures(self._described(ranking.measures(self._deliveries)))
-            goals = [self._obligation(one) for one in guessed.conditions() if one.step or one.is_about_end]
+            goals = {self._obligation(one): one for one in guessed.conditions() if one.step or one.is_about_end}
             if self._discharge(goals):
-                return Guess(guessed, *self._lemmas_for(goals))
+                return self._result(guessed, goals)
         raise TooHard
 
-    def _lemmas_for(self, goals: Sequence[_Obligation]) -> tuple[list[Lemma], dict[str, list[Lemma]]]:
-        extremes = self._extremes_for(goals[-1])
-        premises = {goal.condition.name: [*self._used([goal]), *extremes] for goal in goals if goal.condition}
-        lemmas = [*self._needed(goals), *extremes]
-        described = {name: [*map(self._with_sentence, used)] for name, used in premises.items()}
-        return [*map(self._with_sentence, lemmas)], described
+    def _result(self, conditions: TerminationConditions, goals: _Goals) -> Guess:
+        premises = self._search.premises
+        *_, end = goals
+        extremes = self._extremes_for(goals[end], premises[end])
+
+        def completed(lemmas: Sequence[Lemma]) -> list[Lemma]:
+            return [self._with_sentence(lemma) for lemma in (*lemmas, *extremes)]
+
+        hints = {condition.name: completed(premises[goal]) for goal, condition in goals.items()}
+        return Guess(conditions, completed(self._search.needed), hints)
 
     @cached_property
     def _sizes(self) -> list[int]:
@@ -142,12 +144,11 @@ class Guesser:
         sizes = RING_SIZES if self._rules.vocabulary.has_ring else SIZES
         return [n + self._extra_nodes for n in sizes if n + self._extra_nodes in sampled]
 
-    def _extremes_for(self, end: _Obligation) -> list[Lemma]:
+    def _extremes_for(self, end: VerificationCondition, premises: Premises) -> list[Lemma]:
         """Return the extremes that the proof may need. In a small instance, all are true anyway."""
-        assert end.condition is not None
-        known = [*self._used([end]), *self._extremes.basic]
-        refute = partial(self._selector.refute_selected, end.condition.formulas)
-        for effort, group in product(END_EFFORTS, [(), *self._extremes.groups(z3.And(end.condition.formulas))]):
+        known = [*premises, *self._extremes.basic]
+        refute = partial(self._selector.refute_selected, end.formulas)
+        for effort, group in product(END_EFFORTS, [(), *self._extremes.groups(z3.And(end.formulas))]):
             core = refute([*known, *group], effort)
             if core is not None:
                 used = [lemma for lemma in core if lemma in group]
@@ -156,13 +157,6 @@ class Guesser:
                 alone = ([lemma] for less, lemma in trials if refute([*known, lemma], less) is not None)
                 return [*self._extremes.basic, *next(alone, used)]
         return self._extremes.basic
-
-    def _holds_for_every_n(self, obligation: _Obligation) -> bool:
-        step, lemma, condition = obligation
-        premises = self._used([obligation])
-        if condition is None:
-            return self._selector.refute_selected([step.guard, *lemma.violation_after(step)], premises) is not None
-        return self._selector.refute_selected(condition.formulas, [*premises, *self._extremes.basic]) is not None
 
     def _to_rank(self, conditions: TerminationConditions, start: int) -> Iterator[Transition]:
         """Yield those transitions from the index ``start`` on that have to lower a guessed measure."""
@@ -179,84 +173,50 @@ class Guesser:
     def _describe(self, lemma: Lemma) -> Lemma:
         return lemma if lemma.description else replace(lemma, description=Sentences(self._rules).sentence(lemma))
 
-    def _obligation(self, condition: VerificationCondition) -> _Obligation:
+    def _obligation(self, condition: VerificationCondition) -> Obligation:
+        """Turn a condition into a step that is enabled if it fails."""
         step = condition.step or GuardedTransition(condition.name, FALSE, {}, self._rules.leaves)
-        return _Obligation(replace(step, guard=z3.And(condition.formulas), is_first=True), _IMPOSSIBLE, condition)
+        # Before any other than a first step, the lemma would be assumed, and the obligation would hold vacuously.
+        return Obligation(replace(step, guard=z3.And(condition.formulas), is_first=True), IMPOSSIBLE)
 
-    def _used(self, obligations: Sequence[_Obligation]) -> list[Lemma]:
-        cores = (self._premises.get((n, obligation), ()) for obligation in obligations for n in self._sizes)
-        return list(dict.fromkeys(lemma for core in cores for lemma in core))
-
-    def _preservation(self, lemma: Lemma) -> list[_Obligation]:
-        return [_Obligation(step, lemma) for step in self._rules.steps if step.changes(lemma.formula)]
-
-    def _needed(self, goals: Sequence[_Obligation]) -> list[Lemma]:
-        needed = self._used(goals)
-        for lemma in needed:  # the list grows during the loop
-            needed += [other for other in self._used(self._preservation(lemma)) if other not in needed]
-        return needed
-
-    def _discharge(self, goals: Sequence[_Obligation]) -> bool:
-        """Find lemmas for all obligations. Return False after recording a step that the measures do not rank."""
-        while True:
-            needed = self._needed(goals)
-            obligations = [*goals, *(one for lemma in needed for one in self._preservation(lemma))]
-            pending = next(
-                ((n, one) for n in self._sizes for one in obligations if (n, one) not in self._premises), None
-            )
-            if pending is None:
-                return True
-
-            nodes, obligation = pending
-            if nodes > self._sizes[0] and self._holds_for_every_n(obligation):
-                self._premises[pending] = self._used([obligation])
-                continue
-
-            step, lemma, condition = obligation
-            instance = self._instance(nodes)
-            premises = self._premises_of(instance, step, lemma, needed)
-            if premises is not None:
-                self._premises[pending] = premises
-                continue
-            if condition is not None and condition.step is None:
-                raise BadEnd(condition, self._assumed)
-
-            transition = Transition(step.name, self._state(instance), self._state(instance, step))
-            states = self._record([transition, *self._simulation.transitions_from(transition.after, FURTHER_RUNS)])
-            self._drop([lemma, *self._clauses.admit(states)])
-            if condition is not None:
+    def _discharge(self, goals: _Goals) -> bool:
+        """Find lemmas for all goals. Return False after recording a step that the measures do not rank."""
+        stages = [partial(self._with_nodes, goals, nodes) for nodes in self._sizes]
+        while failure := self._search.first_failure(list(goals), stages):
+            if failure in goals:
                 return False
+            self._search.drop([failure.lemma])
+        return True
 
-    def _premises_of(
-        self, instance: SamplingInstance, step: GuardedTransition, lemma: Lemma, needed: Sequence[Lemma]
-    ) -> Sequence[Lemma] | None:
-        """Return lemmas that discharge an obligation, or None if the instance is left with a counterexample."""
-        if (core := instance.core(step, lemma, needed)) is not None:
-            return instance.preferred_core(step, lemma, (), core)
-        while instance.violates(step, lemma, self._assumed):
-            self._counterexamples += 1
-            if self._counterexamples > MAX_COUNTEREXAMPLES:
-                raise TooHard
-            lemmas = self._clauses.excluding(self._state(instance))
-            if not lemmas:
-                return None
-            self._assumed += lemmas
-        others = [other for other in self._assumed if other not in needed]
-        return instance.preferred_core(step, lemma, needed, sorted(others, key=lambda other: len(other.literals)))
+    def _with_nodes(self, goals: _Goals, nodes: int, obligation: Obligation) -> Premises | None:
+        """The stage for one instance. A counterexample that no lemma excludes joins the samples."""
+        search = self._search
+        step, lemma = obligation
+        earlier = search.premises.get(obligation, ())
+        if step is self._rules.initially:
+            return ()
+        if nodes != self._sizes[0] and self._is_proved(obligation, tuple(earlier)):
+            return earlier
 
-    def _state(self, instance: SamplingInstance, after: GuardedTransition | None = None) -> Sample:
-        """Return the counterexample, with tables that also have values at other keys."""
-        sample = instance.state(after)
-        tables = list(sample.tables)
-        for k, leaf in enumerate(self._rules.leaves.values()):
-            if isinstance(tables[k], dict):
-                tables[k] = CopyTable(tables[k]) if leaf.value is COPIES else ValueTable(tables[k])
-        return sample._replace(tables=tables)
+        instance = self._instance(nodes)
+        premises = search.strengthen(instance, obligation)
+        if premises is not None:
+            # These become the hints of the proof for every n, in which a needless lemma may make Z3 diverge.
+            further = [other for other in premises if other not in earlier]
+            return union(earlier, instance.preferred_core(step, lemma, earlier, further) if further else ())
+        if obligation in goals and goals[obligation].step is None:
+            raise BadEnd(goals[obligation], search.assumed)
 
-    def _drop(self, lemmas: Sequence[Lemma]) -> None:
-        dropped = set(lemmas)
-        self._assumed = [lemma for lemma in self._assumed if lemma not in dropped]
-        self._premises = {key: used for key, used in self._premises.items() if dropped.isdisjoint(used)}
+        transition = Transition(step.name, instance.state(), instance.state(after=step))
+        states = self._record([transition, *self._simulation.transitions_from(transition.after, FURTHER_RUNS)])
+        search.drop(search.candidates.admit(states))
+        return None
+
+    def _holds_for_every_n(self, obligation: Obligation, premises: Premises) -> bool:
+        step, lemma = obligation
+        if lemma is IMPOSSIBLE:
+            premises = [*premises, *self._extremes.basic]
+        return self._selector.refute_selected([step.guard, *lemma.violation_after(step)], premises) is not None
 
 
 def _key(state: Sample) -> object:

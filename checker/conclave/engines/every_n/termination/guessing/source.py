@@ -1,4 +1,4 @@
-"""Writes guessed measures, and lemmas with quantifiers, as sentences and as Python methods."""
+"""Writes guessed measures as sentences and as Python methods."""
 
 from collections.abc import Sequence
 
@@ -7,19 +7,10 @@ import z3
 from conclave.engines.every_n.invariants.lemma_source import LemmaSource, docstring
 from conclave.engines.every_n.invariants.wording import Wording
 from conclave.engines.every_n.termination.measures import Measure
-from conclave.engines.every_n.translation.formulas import open_quantifier
 from conclave.engines.every_n.translation.signature import Term
 from conclave.engines.every_n.translation.term_views import name_of
 from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.translation.writes import mentions
-
-
-def _opened(quantifier: Term) -> tuple[list[Term], list[Term], Term | None]:
-    """Return the variables of a guessed quantifier, its conditions without their types, and a universal's claim."""
-    names, body = open_quantifier(quantifier)
-    if quantifier.is_forall():
-        return names, body.arg(0).children()[len(names) :], body.arg(1)
-    return names, body.children()[len(names) :], None
 
 
 def _counted(measure: Measure, rules: TranslatedRules) -> tuple[Term, list[Term]] | None:
@@ -34,13 +25,6 @@ def _counted(measure: Measure, rules: TranslatedRules) -> tuple[Term, list[Term]
 
 
 class Sentences(Wording):
-    def literal(self, atom: Term, is_true: bool = True) -> str:
-        if not z3.is_quantifier(atom):
-            return super().literal(atom, is_true)
-        names, conditions, _ = _opened(atom)
-        text = " and ".join(map(self.literal, conditions))
-        return f"(for {'some' if is_true else 'no'} {', '.join(map(self.term, names))}: {text})"
-
     def measure(self, measure: Measure) -> str:
         fields = [part for part in measure.names[measure.arity :] if z3.is_int(part)]
         self.bound = {name_of(part): f"v{k if k > 1 else ''}" for k, part in enumerate(fields, 1)}
@@ -71,22 +55,6 @@ class Sentences(Wording):
 
 
 class Methods(LemmaSource):
-    def literal(self, atom: Term, is_true: bool = True) -> str:
-        if not z3.is_quantifier(atom):
-            return super().literal(atom, is_true)
-        names, conditions, claim = _opened(atom)
-        kinds = {name_of(name): self.vocabulary.kinds[name_of(name)] for name in names}
-        unbound = {name: kind for name, kind in kinds.items() if kind is not self.vocabulary.node_kind}
-        nodes = [name for name in names if name_of(name) not in unbound]
-        clauses = [f"for {self.term(node)} in {self._domain(self.vocabulary.node_kind)}" for node in nodes]
-        if unbound:  # the first condition is that a message with these parts is in transit
-            clauses += self._bind(conditions.pop(0), unbound, iter(["other"])) or []
-
-        tests = " and ".join(map(self.literal, conditions))
-        if claim is not None:
-            return f"all({self.literal(claim)} {' '.join(clauses)}{f' if {tests}' if tests else ''})"
-        return f"{'' if is_true else 'not '}any({tests or 'True'} {' '.join(clauses)})"
-
     def measure(self, measure: Measure) -> list[str]:
         """Return the lines of a method, without the indentation of its class."""
         self.bound = {}

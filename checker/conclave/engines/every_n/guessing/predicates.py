@@ -6,9 +6,11 @@ from typing import NamedTuple
 
 import z3
 
+from conclave.engines.every_n.guessing.related_types import related_kinds
+from conclave.engines.every_n.translation.signature import TRUE
 from conclave.engines.every_n.guessing.atoms import is_budget
 from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
-from conclave.engines.every_n.invariants.predicates import has_passed
+from conclave.engines.every_n.invariants.lemmas import has_passed
 from conclave.engines.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, member_terms
 from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
 from conclave.engines.every_n.translation.writes import mentions
@@ -51,6 +53,7 @@ class Predicates:
 
         relations = [relation for relation in relations_of(rules) if self.is_network(relation.leaf)]
         self._int_nodes = set(maps_of_int_nodes(rules, relations))
+        self._related = related_kinds(rules, TRUE)
         self.messages = [*map(self._message, relations)]
 
         formulas = {formula.get_id(): formula for formula in self._formulas()}
@@ -160,7 +163,9 @@ class Predicates:
                     yield from (a < b, b < a)
 
     def _are_comparable(self, kind: ScalarKind, other: ScalarKind) -> bool:
-        return kind.bare is other.bare or not {kind.bare, other.bare}.isdisjoint(self.vocabulary.unbounded)
+        kinds = {kind.bare, other.bare}
+        is_related = len(kinds) == 1 or any(kinds <= group for group in self._related)
+        return is_related or not kinds.isdisjoint(self.vocabulary.unbounded)
 
     def names_of(self, node: Term, field: ScalarKind) -> list[Typed]:
         """Return the terms by which a field of a message may refer to ``node``: the node itself, or its numbers."""
