@@ -6,12 +6,11 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.engines.every_n.guessing.related_types import related_kinds
-from conclave.engines.every_n.translation.signature import TRUE
 from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.related_types import related_kinds
 from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
 from conclave.engines.every_n.invariants.lemmas import has_passed
-from conclave.engines.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, member_terms
+from conclave.engines.every_n.translation.signature import NIL, TRUE, Leaf, N, ScalarKind, Term, member_terms
 from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
 from conclave.engines.every_n.translation.writes import mentions
 
@@ -91,6 +90,7 @@ class Predicates:
         x, y, z = self.nodes
         for entry, kind in (*self.entries(), *self.entries(x), *self.entries(x, y)):
             yield from self.states_of(entry, kind)
+        yield from self._other_flags()
         yield from (x == y, x < y)
         yield from self._extreme_nodes(x)
         yield from self._comparisons(x, y)
@@ -99,6 +99,25 @@ class Predicates:
             yield has_passed(x, z, y)
         for message in self.messages:
             yield from self._in_transit(message, x, y)
+
+    def _other_flags(self) -> Iterator[Term]:
+        """Yield the sets and Boolean maps that have identifiers or members of enumerations among their keys."""
+        for leaf in self.rules.leaves.values():
+            is_variable = self.vocabulary.declaration(leaf) is not None and not leaf.is_network
+            if is_variable and leaf not in self.maps and leaf.value.sort == z3.BoolSort():
+                yield from (leaf(*keys) for keys in product(*self._keys_of(leaf)))
+
+    def _keys_of(self, leaf: Leaf) -> Iterator[Sequence[Term]]:
+        """Yield the choices for each key. Each numeric key stands for a further node, as long as one is left."""
+        nodes = list(self.nodes)
+        for kind in leaf.keys:
+            if kind.low is None:
+                yield member_terms(kind.sort)
+            elif nodes:
+                names = self.names_of(nodes.pop(0), kind)
+                yield [name for name, _ in names if kind.bare is self.node or self._is_identifier(name)]
+            else:
+                yield []
 
     def entries(self, *nodes: Term) -> list[Typed]:
         """Return the entries of the maps that have just these nodes as keys."""
