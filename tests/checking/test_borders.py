@@ -147,3 +147,13 @@ def test_no_certificate_outlasts_a_violation_beyond_the_horizon(engine: str, tmp
     assert run.verdict("close").outcome is trial.truth["close"] is Outcome.VIOLATED
     assert not path.exists()
     assert not any(path.name in note for note in run.notes)
+
+
+def test_no_certificate_outlasts_a_proof_that_is_due_to_the_horizon(tmp_path: Path) -> None:
+    path = tmp_path / "proof.smt2"
+    run = Trial("within a range", 0, tmp_path).ask("induction", "ends close", certificate=path, bounded=True)
+    assert run.verdict("ends close").outcome is Outcome.UNKNOWN
+    assert not path.exists()
+    assert [note for note in run.notes if "certificate" in note] == [
+        "no certificate is kept: ends close is proved only within limits that hide this result"
+    ]

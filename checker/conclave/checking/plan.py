@@ -30,6 +30,7 @@ from conclave.checking.asking.log import asking
 from conclave.checking.beyond import revision
 from conclave.checking.questions import asks_about_rivals, further_questions
 from conclave.checking.second_opinion import with_second_opinion
+from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import fairness_for_starvation, is_timed
@@ -85,9 +86,12 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
                 with asking(question.name):
                     question.start_at_once(check)
 
-        for question in questions:
+        first, *further = questions
+        with asking(first.name):
+            check.result = first.answer(check)
+        for question in further:
             with asking(question.name):
-                check.result = question.answer(check)
+                check.result = without_overturned_certificates(check.result, question.answer(check))
         return check.result
 
 

@@ -111,6 +111,47 @@ def test_a_certificate_names_the_bound_that_it_covers(claim, tmp_path):
     assert "about runs with at most 1 early timeout" in check_certificate(path, solver="z3")[1].reason
 
 
+SECOND_TRY = """
+from conclave import *
+
+class SecondTry(Election):
+    led = Map(Election.Node, bool)
+    tries = Var(Range(3))
+    sent = Var(bool)
+    got = Var(bool)
+    net = Network(Election.Node, carries=bool)
+
+    @rule()
+    def go(self):
+        when(not self.sent)
+        self.sent = True
+        self.net.send(0, 1, True)
+
+    @receive(net)
+    def on(self, i, sender, m):
+        self.got = True
+        self.led[0] = True
+
+    @timeout(i=Election.Node)
+    def t(self, i):
+        when(self.sent and not self.got and self.tries < 2 and i == 1)
+        self.tries += 1
+        self.led[1] = self.tries == 2
+
+    def is_leader(self, i):
+        return self.led[i]
+"""
+
+
+def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path):
+    model, path = tmp_path / "second_try.py", tmp_path / "proof.smt2"
+    model.write_text(SECOND_TRY)
+    run = check(str(model), n=2, engine="induction", properties="uniqueness", options={"certificate": path})
+    assert run.verdict("uniqueness").outcome is Outcome.VIOLATED
+    assert not path.exists()
+    assert [note.split(":")[0] for note in run.notes if "certificate" in note] == ["no certificate is kept"]
+
+
 def test_probabilities_name_their_bound_and_the_ties(claim):
     notes = " ".join(check(claim, options={"chances": True, "until": "is_decided"}).notes)
     assert "probabilities and costs are about runs with at most 1 early timeout" in notes

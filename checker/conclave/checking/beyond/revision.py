@@ -18,7 +18,6 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.notes import CertificateNote
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.widened_model import has_within
 
@@ -40,7 +39,7 @@ def revise_beyond_horizon(
         return result
     background = background or Background()
     marked = replace(result, looked_beyond=result.looked_beyond.union(names))
-    return _without_refuted_certificates(result, _look_beyond(request, marked, names, background, is_brief))
+    return _look_beyond(request, marked, names, background, is_brief)
 
 
 def start_first_walks(request: Request, background: Background) -> None:
@@ -149,21 +148,6 @@ def _check_counted(request: Request, result: Run, names: list[str], background: 
         walks = partial(report_on_walks, result.model, sample)
         background.start(Job(walks_key(result.model, sample), result.model, walks))
     return copy.check(request)
-
-
-def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
-    """Delete a certificate that the engine has just written, if a run beyond the horizon overturns its verdict."""
-    for proved, final in zip(bounded.verdicts, result.verdicts, strict=True):
-        path = proved.certificate
-        is_untested = final.cause not in (None, Cause.HORIZON)  # the runs beyond the horizon did not finish
-        if path is None or final.certificate is not None or is_untested:
-            continue
-        if path.is_file() and not path.is_symlink():  # the user may have named a stream
-            path.unlink()
-        notes = [note for note in result.notes if not (isinstance(note, CertificateNote) and note.path == path)]
-        notes.append(f"no certificate is kept: {final.property} is proved only with --bounded")
-        result = replace(result, notes=tuple(notes))
-    return result
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

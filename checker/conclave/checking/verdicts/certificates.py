@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.language.data.sizes import size_overrides
@@ -14,8 +15,8 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Property
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.notes import certificate_note
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.notes import CertificateNote, certificate_note
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
     from conclave.engines.smt.certificate import CertificateSubject
@@ -80,3 +81,23 @@ def save_certificate(path: Path, text: str) -> None:
         replace_file(path, text)
     except OSError as problem:
         raise UsageError(f"{path} cannot be written: {problem.strerror}") from None
+
+
+def without_overturned_certificates(earlier: Run, revised: Run) -> Run:
+    """Delete the certificate that the engine has just written, if a further question overturns the proof."""
+    for proof in earlier.verdicts:
+        path = proof.certificate
+        if path is None or not _is_overturned(revised.verdict(proof.property)):
+            continue
+        if path.is_file() and not path.is_symlink():  # the user may have named a stream
+            path.unlink()
+        notes = [note for note in revised.notes if not (isinstance(note, CertificateNote) and note.path == path)]
+        notes.append(f"no certificate is kept: {proof.property} is proved only within limits that hide this result")
+        verdicts = (replace(v, certificate=None) if v.certificate == path else v for v in revised.verdicts)
+        revised = replace(revised, verdicts=tuple(verdicts), notes=tuple(notes))
+    return revised
+
+
+def _is_overturned(verdict: Verdict) -> bool:
+    """A question that has merely run out of time says nothing against a proof."""
+    return not verdict.is_proof and verdict.cause in (None, Cause.HORIZON, Cause.INCONCLUSIVE)
