@@ -14,6 +14,7 @@ from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -96,8 +97,9 @@ def notes_on_first_budget(result: Run) -> Iterator[str]:
     model = result.model
     if has_unstated_budget(model):
         about_one = "runs with at most 1 early timeout; early_timeouts= sets another bound"
-        if any(verdict.certificate for verdict in result.verdicts if _rests_on_timing(verdict)):
-            yield f"the certificate is about {about_one}"
+        for verdict in result.verdicts:
+            if verdict.certificate and _rests_on_timing(verdict):
+                yield certificate_note(verdict.certificate, f"the certificate is about {about_one}")
         if result.chances is not None or result.costs:
             yield f"the probabilities and costs are about {about_one}"
     if result.chances is not None and not result.chances.is_certain and (random := _random_timeouts(model)):

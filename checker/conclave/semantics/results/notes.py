@@ -29,7 +29,7 @@ def time_note(seconds: float, *work: str) -> str:
     return note
 
 
-def certificate_note(path: Path) -> str:
-    note = CertificateNote(f"the certificate is in {path}")
+def certificate_note(path: Path, text: str = "") -> str:
+    note = CertificateNote(text or f"the certificate is in {path}")
     note.path = path
     return note
