@@ -24,6 +24,6 @@ class Rush(Election):
 
 
 def test_no_lemmas_are_guessed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(InvariantProver, "_prove_from_rules", lambda *_: pytest.fail("lemmas are guessed"))
+    monkeypatch.setattr(InvariantProver, "_prove_about_rules", lambda *_: pytest.fail("lemmas are guessed"))
     result = check(Rush, engine="every-n", properties="uniqueness")
     assert len(result.violated["uniqueness"].trace) == 4

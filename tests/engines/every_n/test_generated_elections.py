@@ -108,7 +108,7 @@ MISTAKES: list[tuple[int, dict[str, Any]]] = [
 
 def is_proved(model: Poll) -> bool:
     """Ask the search alone, since the tests that follow a proof would hide a wrong one."""
-    return isinstance(InvariantProver(model)._prove_from_rules(uniqueness), dict)
+    return isinstance(InvariantProver(model)._prove_about_rules(uniqueness), dict)
 
 
 def outcome(model: Poll, engine: str = "explorer") -> Outcome:
