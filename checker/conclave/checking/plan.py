@@ -88,11 +88,12 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
 
         first, *further = questions
         with asking(first.name):
-            check.result = first.answer(check)
+            as_given = first.answer(check)
+        check.result = as_given
         for question in further:
             with asking(question.name):
-                check.result = without_overturned_certificates(check.result, question.answer(check))
-        return check.result
+                check.result = question.answer(check)
+        return without_overturned_certificates(as_given, check.result)
 
 
 def _start_ahead(check: Check, of_states: Run) -> None:

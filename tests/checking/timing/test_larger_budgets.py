@@ -1,5 +1,6 @@
 """An unstated budget leads to searches with different numbers of early timeouts. No result may mix them up."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -22,11 +23,12 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base.deadline import Cause
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import Outcome, Stop
 from tests.checking.timing.test_timing import Impatient, RandomClaim
 from tests.random_cases import cases
 
@@ -143,7 +145,19 @@ class SecondTry(Election):
 """
 
 
-def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path):
+EARLIER_REVISIONS = {
+    "kept": lambda proof: proof,
+    "proved again": lambda proof: replace(proof, certificate=None),
+    "out of time": lambda proof: proof.as_unknown(Stop(Cause.TIME, "out of time")),
+}
+
+
+@pytest.mark.parametrize("revision", EARLIER_REVISIONS)
+def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path, monkeypatch, revision):
+    def earlier_question(request, result, ask):
+        return replace(result, verdicts=tuple(map(EARLIER_REVISIONS[revision], result.verdicts)))
+
+    monkeypatch.setattr("conclave.checking.plan.with_second_opinion", earlier_question)
     model, path = tmp_path / "second_try.py", tmp_path / "proof.smt2"
     model.write_text(SECOND_TRY)
     run = check(str(model), n=2, engine="induction", properties="uniqueness", options={"certificate": path})

@@ -127,7 +127,6 @@ def _untested(result: Run, names: Collection[str], cause: Cause) -> Run:
 
 def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
-
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     return Sample(tested, counted.ranges, is_brief=is_covered or result.is_unbounded or not has_within(result.model))
 

@@ -244,8 +244,7 @@ def explain_growth(result: Run) -> Run:
     assert isinstance(result.model, ActorSystem)
     numbering = result.model._tables.numbering
     causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
-    is_finite = result.is_complete
-    if not causes or is_finite:
+    if not causes or result.is_complete:
         return result
     growth = probe_growth(numbering.behavior) or probe_rare_growth(numbering.behavior)
     if not growth:

@@ -128,7 +128,8 @@ def _given_errors(model: Model, result: LemmaResult, errors: Verdict | None) -> 
     if errors.outcome is not Outcome.HOLDS:
         return _withdrawn(proof, "has")
 
-    if not set(errors.limits) <= set(proof.limits):  # the proof covers runs in which an error is still possible
+    # The proof may cover runs in which an error is still possible. That takes counters, so it is not conditional.
+    if not set(errors.limits) <= set(proof.limits):
         return proof
     extent = replace(proof.extent, limits=tuple(limit for limit in proof.limits if limit.is_horizon))
     return replace(proof, extent=extent, scope=describe_scope(model, extent))
