@@ -12,6 +12,7 @@ from conclave.specs.election import uniqueness
 from tests.random_cases import large
 
 DRAFTS = Path(__file__).parents[3] / "benchmarks" / "elections"
+TIMED = Path(__file__).parents[2] / "durations" / "elections"
 OPTIONS = ["--engine", "every-n", "--property", "uniqueness", "--threads", "1"]
 
 
@@ -41,3 +42,10 @@ def test_lemmas_replace_no_file_of_the_user(tmp_path: Path) -> None:
     file.write_text("x = 1\n")
     assert main(["run", str(DRAFTS / "baton.py"), *OPTIONS, "--lemmas", str(file)]) != 0
     assert file.read_text() == "x = 1\n"
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("crashes", [0, 1])
+@pytest.mark.parametrize("model", [str(TIMED / "raft.py"), str(TIMED / "prevote.py"), "raft-timed"])
+def test_raft_with_heartbeats_needs_no_lemmas(model: str, crashes: int) -> None:
+    assert main(["run", model, f"crashes={crashes}", *OPTIONS]) == 0

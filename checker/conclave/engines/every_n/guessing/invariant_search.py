@@ -21,6 +21,7 @@ from conclave.engines.every_n.guessing.simulation import Sample, Simulation
 from conclave.engines.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.proof import Proof, ProofGap, prove_first
+from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.translation.vocabulary import Vocabulary
 
 # No value below can make a proof wrong. ``python -m benchmarks.elections`` shows what a change costs: a limit that is
@@ -31,6 +32,11 @@ STATES = {1: 100, 2: 1000, 3: 2500, 4: 1000, 5: 600}
 
 PLAIN_STATES = {1: 20, 2: 300, 3: 1200, 4: 600, 5: 100}
 """The same for the plain translation. Without the history of messages, it has far fewer states."""
+
+FEW_MESSAGE_KINDS = 8
+FURTHER_SIZES = (3, 3, 3, 4, 4)
+"""With more kinds of messages, each is rare in the samples, and the search about votes gets lost in false lemmas, as
+for Raft with PreVote. So it gets a further batch of states with each of these numbers of nodes."""
 
 NODES = 3
 """The size of the instance in which lemmas are chosen. If they do not suffice for every n, others follow.
@@ -76,6 +82,10 @@ def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[Sample]:
     return [state for nodes, count in sizes.items() for state in simulation.states(nodes, count)]
 
 
+def _has_many_message_kinds(rules: TranslatedRules) -> bool:
+    return sum(relation.leaf.is_network for relation in relations_of(rules)) > FEW_MESSAGE_KINDS
+
+
 def search_about_rules(
     given: Sequence[Lemma], samples: States, simulation: Simulation, is_refuted: bool
 ) -> Proof | ProofGap | None:
@@ -95,6 +105,9 @@ def search_about_rules(
     by_votes = None
     if rules.vocabulary.has_majorities and rules.histories:
         votes = InvariantSearch(given, about_votes(rules, goal.formula), samples)
+        if not stated and not is_refuted and _has_many_message_kinds(rules):
+            for nodes in FURTHER_SIZES:
+                votes.admit(simulation.states(nodes, STATES[NODES]))
         by_votes = votes.run(FIRST_FAILURES)
     if is_refuted or isinstance(by_votes, dict):
         return by_votes
@@ -158,6 +171,10 @@ class InvariantSearch:
                 search.drop([failure.lemma])
         return gap
 
+    def admit(self, samples: Sequence[Sample]) -> None:
+        """Add samples, and drop the guesses that they refute."""
+        self._search.drop(self._candidates.admit(samples))
+
     def _proof(self) -> Proof:
         proof: Proof = {}
         for lemma in self._search.needed:
@@ -176,7 +193,7 @@ class InvariantSearch:
         except _BadGuess:
             return None
         if premises is None and lemma not in self._given:
-            self._search.drop(self._candidates.admit([instance.state(after=step)]))
+            self.admit([instance.state(after=step)])
         return premises
 
     def _check_prospects(self, lemma: Lemma, counterexamples: int) -> None:
@@ -191,7 +208,7 @@ class InvariantSearch:
             return False
         self._tested.add(lemma)
         states = self._candidates.refuting_states(lemma, self._simulation)
-        self._search.drop(self._candidates.admit(states))
+        self.admit(states)
         return bool(states)
 
     def _for_every_n(self, obligation: Obligation) -> Premises | None:
