@@ -146,8 +146,13 @@ def run_with_engine(engine: str, version: Version) -> None:
 def verify_certificate(version: Version) -> None:
     """A certificate of the wrong model is about fewer runs than those that refute it, and has to say so."""
     file = version.file.with_suffix(".smt2")
-    options = ("--engine", "pdr", "--property", version.feature.breaks, "--seconds", "20")
-    command("run", *version.words, *options, "--certificate", str(file))
+    options = ("--property", version.feature.breaks, "--seconds", "20", "--certificate", str(file))
+    try:
+        command("run", *version.words, *options, "--engine", "pdr")
+    except Refusal as refusal:
+        if "try --engine bdd" not in str(refusal):  # pdr certifies no temporal property
+            raise
+        command("run", *version.words, *options, "--engine", "bdd")
     if file.exists():
         status, output = command("verify-certificate", str(file), "--solver", "z3")
         assert status == EXIT_OK
