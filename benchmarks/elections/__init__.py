@@ -39,3 +39,16 @@ DRAFTS = (
     Draft("forks", "generous=true"),
     Draft("learners", "all_answer=true", nodes=4),
 )
+"""The prover is tuned to these."""
+
+UNSEEN = (
+    Draft("bakery", "polite=false"),
+    Draft("burns", "rechecks=false"),
+    Draft("mcs", "spins=false"),
+    Draft("suzuki", "hasty=true"),
+    Draft("extinction", "late=true"),
+    Draft("lelann", "late=true"),
+    Draft("registers", "overwrites=true"),
+    Draft("splitter", "rereads=false"),
+)
+"""Textbook algorithms that measure how well it generalizes. If you fit the prover to one, move that to ``DRAFTS``."""

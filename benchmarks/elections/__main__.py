@@ -8,10 +8,11 @@ import sys
 from dataclasses import dataclass
 
 from benchmarks import page
-from benchmarks.elections import DRAFTS, Draft
+from benchmarks.elections import DRAFTS, UNSEEN, Draft
 from benchmarks.process import ROOT, Failed, run
 
 TARGET_SECONDS = 15
+UNSEEN_SECONDS = 30
 
 
 @dataclass(frozen=True)
@@ -47,7 +48,7 @@ def explore(drafts: list[Draft], seconds: float) -> None:
             raise Failed(f"the explorer does not confirm {draft.name}")
 
 
-def prove(drafts: list[Draft], seconds: float, with_variants: bool) -> None:
+def prove(drafts: list[Draft], seconds: float, with_variants: bool, target: float) -> None:
     options = f"--engine every-n --seconds {seconds}"
     proved = 0
     for draft in drafts:
@@ -56,18 +57,19 @@ def prove(drafts: list[Draft], seconds: float, with_variants: bool) -> None:
         print(page.row(f"`{draft.name}`", str(right), f"`{draft.mistake}`", str(wrong or "–")), flush=True)
         if right.verdict == "violated" or (wrong and wrong.verdict == "holds"):
             raise Failed(f"every-n gives a wrong verdict on {draft.name}")
-        proved += right.verdict == "holds" and right.seconds <= TARGET_SECONDS
-    print(f"\n{proved} of {len(drafts)} are proved within {TARGET_SECONDS} processor seconds each")
+        proved += right.verdict == "holds" and right.seconds <= target
+    print(f"\n{proved} of {len(drafts)} are proved within {target} processor seconds each")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", help="only these drafts, such as vote")
+    parser.add_argument("--unseen", action="store_true", help="take the drafts that the prover is not tuned to")
     parser.add_argument("--explore", action="store_true", help="confirm drafts and variants with the explorer")
     parser.add_argument("--right-only", action="store_true", help="try no proof of the wrong variants")
     parser.add_argument("--seconds", type=float, default=60, help="the time limit of each check")
     args = parser.parse_args()
-    by_name = {draft.name: draft for draft in DRAFTS}
+    by_name = {draft.name: draft for draft in (UNSEEN if args.unseen else DRAFTS)}
     if unknown := [name for name in args.names if name not in by_name]:
         parser.error(f"there is no draft {unknown[0]}; choose from {', '.join(by_name)}")
     drafts = [by_name[name] for name in args.names or by_name]
@@ -77,7 +79,7 @@ def main() -> None:
     if args.explore:
         explore(drafts, args.seconds)
     else:
-        prove(drafts, args.seconds, not args.right_only)
+        prove(drafts, args.seconds, not args.right_only, UNSEEN_SECONDS if args.unseen else TARGET_SECONDS)
 
 
 if __name__ == "__main__":
