@@ -96,6 +96,10 @@ STATEMENTS = (
     "when(any(i in backers and c == guess for c, backers in self.peers.items()))",
     "backers = {c: {j for j in self.Node if c in self.peers[j]} for c in self.Node}; self.peers = backers",
     "for c, backers in self.peers.items(): self.on[c] = i in backers",
+    "for j, r in self.rank.items():\n            if r == 1: self.rank[(j + 1) % self.n] = 1",
+    "for j, backers in self.peers.items(): self.peers[j].clear(); self.on[j] = i in backers",
+    *(f"when(guess == {use}({{0: 2, 1: i}}))" for use in ("min", "max", "sum")),
+    *(f"when(guess in {use}({{0: 2, 1: i}}))" for use in ("list", "set", "sorted", "dict")),
 )
 CODE = [
     *(f"d = {made}; when({use})" for made, use in product(DICTS, LOOKUPS + TRAVERSALS)),
@@ -148,7 +152,15 @@ def test_the_formulas_have_the_steps_of_python_and_no_others(code: str, monkeypa
         ("when({0: j for j in {i, 5}}[0] == i)", "may depend on the order"),
         ("when({0: j for j in list({i, 5})}[0] == i)", "may depend on the order"),
         ("when(max({j + 7 for j in live}, key=lambda j: 0) == i)", "going through"),
-        ("for j, r in self.rank.items():\n            if r == 1: self.rank[j - 1] = 1", "reads or overwrites"),
+        ("when(i == max((k for j in live for k in range(j)), default=0))", "more than one simple variable"),
+        *(
+            (f"read = self.{method}; self.rank[i] = 0; self.peers[0].clear(); when(read({key}))", "has changed since")
+            for method, key in (("rank.get", "i"), ("rank.values", ""), ("rank.items", ""), ("peers[0].copy", ""))
+        ),
+        *(
+            (f"match {{0: 1}}.{view}():\n            case [_]: self.on[i] = True", "class of a collection")
+            for view in ("keys", "values", "items")
+        ),
         ("for j in sorted(live, reverse=True): self.seen[i] = self.rank[j]", "reads or overwrites"),
         ("for j in sorted(live, reverse=True): break", "leaving a loop over a sorted list"),
     ],

@@ -21,7 +21,7 @@ import z3
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, symbolic_values, variables
-from conclave.engines.every_n.translation.dicts import DICT_METHODS
+from conclave.engines.every_n.translation.dicts import DICT_METHODS, QUERIES
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.evidence import TermWitness
 from conclave.engines.every_n.translation.formulas import HAVOC_PREFIX
@@ -269,8 +269,7 @@ def _call_variable_method(
 
     if name not in methods:
         raise Untranslatable(remedy=remedy)
-    is_query = name in ("copy", *DICT_METHODS)
-    receiver = place if is_query else variables.writable(place)
+    receiver = place if name in QUERIES else variables.writable(place)
     return _call_checked(methods[name], ctx, receiver, *arguments, **named)
 
 

@@ -18,9 +18,9 @@ from conclave.engines.every_n.translation.operators import choose, equal, is_con
 from conclave.engines.every_n.translation.signature import is_term
 from conclave.engines.every_n.translation.symbolic_values import (
     DictValue,
+    DictView,
     ForEach,
     Image,
-    ListValue,
     Place,
     SymbolicCollection,
     Untranslatable,
@@ -67,7 +67,7 @@ def listed_dict(ctx: Evaluator, pairs: Sequence[tuple[Any, Any]]) -> DictValue:
     def lookup(wanted: Any) -> Any:
         return select(ctx, [(term(equal(ctx, wanted, key)), value) for key, value in entries.items()])
 
-    return DictValue(ListValue(entries), lookup)
+    return DictValue(DictView(entries), lookup)
 
 
 def _last_value(ctx: Evaluator, case: Case, wanted: Any) -> Any:
@@ -81,17 +81,17 @@ def _last_value(ctx: Evaluator, case: Case, wanted: Any) -> Any:
     return element_at(ctx, Image([Case((source,), (has_key,), value).as_piece()], is_set=False), -1)
 
 
-def _entries(ctx: Evaluator, mapping: DictValue | Place, /, *, with_keys: bool) -> Image | ListValue:
+def _entries(ctx: Evaluator, mapping: DictValue | Place, /, *, with_keys: bool) -> Image | DictView:
     table = variables.as_dict(ctx, mapping)
 
     def entry(key: Any) -> Any:
         return (key, table.lookup(key)) if with_keys else table.lookup(key)
 
-    if isinstance(table.keys, ListValue):
-        return ListValue(map(entry, table.keys))
+    if isinstance(table.keys, DictView):
+        return DictView(map(entry, table.keys))
     if not isinstance(table.keys, SymbolicCollection):
         raise Untranslatable("of a dict in which a key may be computed twice", _BY_NODE)
-    return Image([(table.keys, entry)], is_set=False, view_of=mapping if isinstance(mapping, Place) else None)
+    return Image([(table.keys, entry)], is_set=False)
 
 
 def _get(ctx: Evaluator, mapping: DictValue | Place, key: Any, default: Any = None, /) -> Any:
@@ -106,3 +106,6 @@ DICT_METHODS: dict[str, Callable[..., Any]] = {
     "items": partial(_entries, with_keys=True),
     "get": _get,
 }
+
+QUERIES = ("copy", *DICT_METHODS)
+"""The methods of sets and maps that only read."""

@@ -20,7 +20,7 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.translation import objects, operators, symbolic_values, variables
-from conclave.engines.every_n.translation.dicts import DICT_METHODS, listed_dict
+from conclave.engines.every_n.translation.dicts import DICT_METHODS, QUERIES, listed_dict
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.formulas import subterms
 from conclave.engines.every_n.translation.frames import merge_names
@@ -87,6 +87,8 @@ def attribute(ctx: Evaluator, node: core.Attribute) -> Any:
     if isinstance(record, RecordKind) and name in record.fields and not record.variants:
         return variables.field(base, record, name)
     if isinstance(base, Place) and not base.is_value:
+        if name in QUERIES and base.snapshot is None:  # the method keeps the value that it was bound to
+            base = replace(base, snapshot=variables.snapshot(ctx, base))
         return Method(place=base, name=name)
 
     return _value_attribute(ctx, ctx.load(base), name)

@@ -178,7 +178,7 @@ def cases_of_reduction(
 
     if isinstance(over, core.CollectionLiteral) and not any(isinstance(item, core.Spread) for item in over.items):
         # As in max(a, b): Python evaluates every item, once.
-        values = ctx.value(over)
+        values = ctx.collection(over)
         if not isinstance(values, SetLiteral):
             with ctx.read_only():
                 return [Case((), (), then(item)) for item in values]

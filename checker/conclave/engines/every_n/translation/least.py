@@ -30,7 +30,7 @@ from conclave.engines.every_n.translation.symbolic_values import (
     Untranslatable,
     all_of,
 )
-from conclave.engines.every_n.translation.writes import LoopVariable
+from conclave.engines.every_n.translation.writes import LoopVariable, mentions
 from conclave.semantics.frontend import core
 
 _MISSING = object()
@@ -62,9 +62,10 @@ def _projected(ctx: Evaluator, case: Case) -> Case:
     if len(others) in (0, len(case.variables)):
         return case
     values = all_of(ctx.vocabulary.kinds[str(value)])
-    return Case(
-        (Source(values, value, (value,), values.contains(value)),), (z3.Exists(others, case.guard),), case.value
-    )
+    in_range = values.contains(value)
+    if any(mentions(in_range, other) for other in others):  # as in ``for j in ... for k in range(j)``
+        return case
+    return Case((Source(values, value, (value,), in_range),), (z3.Exists(others, case.guard),), case.value)
 
 
 def _keyed_cases(ctx: Evaluator, node: core.Reduce) -> list[Case]:

@@ -42,8 +42,7 @@ from conclave.engines.every_n.translation.signature import (
 )
 from conclave.engines.every_n.translation.statements import store
 from conclave.engines.every_n.translation.symbolic_state import TranslatorState
-from conclave.engines.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
-from conclave.engines.every_n.translation.variables import load, subscript
+from conclave.engines.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 from conclave.engines.every_n.translation.writes import (
     Access,
     LoopVariable,
@@ -67,8 +66,7 @@ def loop(ctx: Evaluator, node: core.For) -> None:
     if is_sequence(items):
         breaks = _unroll(ctx, node, items)
     elif source and entry and isinstance(source.kind, ScalarKind) and not source.may_repeat:
-        view = items.view_of if isinstance(items, Image) else None
-        breaks = _parallel_loop(ctx, node, source.kind, source, partial(_run_for_element, ctx, node, entry, view))
+        breaks = _parallel_loop(ctx, node, source.kind, source, entry)
     else:
         raise Untranslatable(subject=f"a loop over {node.over.text}", remedy="loop over self.Node, with if")
 
@@ -90,18 +88,6 @@ def _run_body(ctx: Evaluator, node: core.For, value: Any) -> list[Exit]:
     return iteration.breaks
 
 
-def _run_for_element(
-    ctx: Evaluator, node: core.For, entry: Callable[[Term], Any], view: Place | None, element: Term
-) -> list[Exit]:
-    """Python reads the entry of a map when the loop gets to it, so no other iteration may write that entry."""
-    if view is None:
-        return _run_body(ctx, node, entry(element))
-    place = subscript(ctx, view, element)
-    load(ctx, place)
-    with ctx.forbid_changes(place):
-        return _run_body(ctx, node, entry(element))
-
-
 def _unroll(ctx: Evaluator, node: core.For, values: Sequence[Any]) -> list[Exit]:
     breaks: list[Exit] = []
     for value in values:
@@ -114,9 +100,9 @@ def _unroll(ctx: Evaluator, node: core.For, values: Sequence[Any]) -> list[Exit]
 
 
 def _parallel_loop(
-    ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection, body: Callable[[Term], list[Exit]]
+    ctx: Evaluator, node: core.For, kind: ScalarKind, items: SymbolicCollection, entry: Callable[[Term], Any]
 ) -> list[Exit]:
-    """Execute all iterations at once. No iteration may write what another reads or writes."""
+    """Execute the body for the ``entry`` of all items at once. No iteration may write what another reads or writes."""
     frame = ctx.frame
     start = next(ctx.vocabulary.fresh_ids)
     path = ctx.path
@@ -149,7 +135,7 @@ def _parallel_loop(
     before = _havoc_carried(ctx, node, changed, outer)
     frame.names = outer | before
     ctx.branch(node)
-    breaks = body(value)
+    breaks = _run_body(ctx, node, entry(value))
     ctx.loop_vars = ctx.loop_vars[:-1]
     ctx.path = path
 

@@ -18,7 +18,7 @@ from conclave.engines.every_n.translation.operators import is_concrete, is_seque
 from conclave.engines.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
 from conclave.engines.every_n.translation.signature import NIL, TRUE, Term, cases_of, is_term
 from conclave.engines.every_n.translation.symbolic_state import RLIMIT
-from conclave.engines.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
+from conclave.engines.every_n.translation.symbolic_values import DictView, ListValue, Method, Untranslatable
 from conclave.language.data.data_types import custom_behavior, field_defaults, field_names, is_record_class
 from conclave.semantics.frontend import core
 
@@ -118,7 +118,7 @@ def is_instance(ctx: Evaluator, subject: core.Expression, classes: core.Expressi
 
 def matches_sequence(ctx: Evaluator, subject: core.Expression) -> Any:
     value = ctx.value(subject)
-    if is_sequence(value):
+    if is_sequence(value) and not isinstance(value, DictView):
         return True
     return z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
 

@@ -36,7 +36,7 @@ SELF = object()
 class Place:
     """A state variable, or its entry under some keys. It has one function, or one per part of a record.
 
-    ``snapshot``: for a map bound to a local name, the writes to each function at the time of the binding.
+    ``snapshot``: for a map bound to a local name, or a bound method that only reads, the writes up to that binding.
     """
 
     leaves: tuple[Leaf, ...]
@@ -142,18 +142,21 @@ class Image:
 
     pieces: Sequence[tuple[SymbolicCollection | None, Any]]
     is_set: bool
-    view_of: Place | None = None  # the map whose ``values()`` or ``items()`` these are
 
 
 class ListValue(tuple[Any, ...]):
     """A list or range of known length. Unlike a tuple, it never equals a tuple."""
 
 
+class DictView(ListValue):
+    """The keys, values or items of a dict of known length. Unlike a list, it matches no sequence pattern."""
+
+
 @dataclass(frozen=True, eq=False)
 class DictValue:
     """A local dict. ``lookup`` gives an arbitrary value for a missing key, since that is a model error."""
 
-    keys: SymbolicCollection | Image | ListValue
+    keys: SymbolicCollection | Image | DictView
     lookup: Callable[[Any], Any]
 
 

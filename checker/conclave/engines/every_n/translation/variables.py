@@ -105,9 +105,9 @@ def as_dict(ctx: TranslatorState, mapping: DictValue | Place) -> DictValue:
 
 
 def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
-    """Refuse a stale alias of a map. In Python the local name holds a copy, which the formulas do not keep."""
+    """Refuse a stale alias. In Python the local name holds a copy, which the formulas do not keep."""
     if place.snapshot is not None and not is_unchanged_since(ctx, place.snapshot):
-        raise Untranslatable("a map that has changed since it got this name", "read it through self")
+        raise Untranslatable("a set or a map that has changed since it got this name", "read it through self")
 
 
 def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
