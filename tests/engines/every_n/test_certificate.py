@@ -22,6 +22,8 @@ from conclave.engines.smt.certificate import CertificateSubject
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.smtlib import NotSmtLib, commands, tokenize
 from conclave.language.model import Model
+from conclave.models.bully import Bully
+from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.redlock import Redlock
 from conclave.specs.election import uniqueness
@@ -53,7 +55,7 @@ def test_it_is_accepted(proof: Path) -> None:
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock)])
+@pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock), large(ChangRoberts), large(Bully)])
 def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     """Z3 reads some formulas in a simpler form than they were made in; on a ring, they need a remainder.
 

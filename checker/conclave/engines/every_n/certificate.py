@@ -32,6 +32,7 @@ from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.engines.smt.certificate import CertificateSubject, header
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import (
+    INTERLEAVED,
     QUANTIFIERS,
     CertificateCheck,
     Obligation,
@@ -160,7 +161,7 @@ def verify(
             raise Refused(f"the formulas are not known to be what the model does: {error}") from None
 
     note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
-    return ProofScript(expected.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + note
+    return ProofScript(expected.preamble, cores).check_with_cvc5(limits, (INTERLEAVED, QUANTIFIERS)) + note
 
 
 @certificate_check

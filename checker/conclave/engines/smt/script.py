@@ -24,6 +24,9 @@ BIT_BLASTING = (("bitblast", "eager"),)
 QUANTIFIERS = (("full-saturate-quant", "true"), ("arrays-exp", "true"))
 """Options of cvc5 for scripts about bit-vectors, and for scripts with quantifiers and sets."""
 
+INTERLEAVED = (*QUANTIFIERS, ("enum-inst-interleave", "true"), ("rlimit-per", "30000"))
+"""A short attempt that also tries terms which match no pattern. Otherwise, endless matching may keep cvc5 from them."""
+
 
 @dataclass(frozen=True)
 class Obligation:
@@ -83,9 +86,10 @@ class ProofScript:
             raise NotSmtLib("its last assertion has no check-sat")
         return ProofScript(preamble, obligations)
 
-    def check_with_cvc5(self, limits: Limits, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
+    def check_with_cvc5(self, limits: Limits, attempts: Sequence[Sequence[tuple[str, str]]] = (BIT_BLASTING,)) -> str:
         """Recheck with cvc5, if installed and wanted, the obligations that Z3 has proved. Return a summary.
 
+        ``attempts`` has the options to try, each if the one before it ends with ``unknown``.
         Raise ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
         """
         proved = f"{plural(len(self.obligations), 'obligation')} proved by Z3"
@@ -98,7 +102,10 @@ class ProofScript:
             with deadline_scope(limits), FreshWorker("cvc5", serve_cvc5) as cvc5:
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
-                    output = cvc5.ask(query, options)
+                    for options in attempts:
+                        output = cvc5.ask(query, options)
+                        if not output.startswith("unknown"):
+                            break
                     if output != "unsat":
                         raise Refused(f"cvc5 answers {output}")
         except GaveUp as error:

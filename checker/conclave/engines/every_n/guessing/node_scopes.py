@@ -46,6 +46,8 @@ class NodeScope(Scope):
             return 0  # a lemma is tried as early with crashes as without them
         if not is_premise and has_quantifier(self.atoms[atom]) and not self._may_claim_existence:
             return None
+        if not self._may_claim_existence and any(map(self.atoms[atom].eq, self._predicates.extreme_identifiers)):
+            return None  # its proof needs that some node has that identifier, on which cvc5 diverges
         return 1
 
     def rank(self, literals: Sequence[Literal]) -> tuple[int, ...]:

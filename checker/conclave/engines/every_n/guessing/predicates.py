@@ -1,6 +1,7 @@
 """The predicates of up to three nodes that guessed lemmas and measures are made of."""
 
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 from itertools import combinations, product
 from typing import NamedTuple
 
@@ -134,6 +135,12 @@ class Predicates:
 
     def _is_identifier(self, entry: Term) -> bool:
         return self.rules.leaves[entry.decl().name()] in self.rules.identifiers
+
+    @cached_property
+    def extreme_identifiers(self) -> list[Term]:
+        """The atoms which say that a node has the lowest or the highest identifier."""
+        numbers = (number for node in self.nodes for number in self.numbers(node))
+        return [atom for entry, kind in numbers if self._is_identifier(entry) for atom in self.states_of(entry, kind)]
 
     def states_of(self, entry: Term, kind: ScalarKind) -> Iterator[Term]:
         if z3.is_bool(entry):

@@ -74,5 +74,5 @@ def clause(variables: Sequence[tuple[Term, ScalarKind]], literals: Sequence[Lite
 
 
 def has_passed(start: Term, node: Term, target: Term) -> Term:
-    """Return the atom of rings: ``node`` lies in the cyclic interval [``start``, ``target``)."""
+    """State that ``node`` lies in the cyclic interval [``start``, ``target``), which is never empty."""
     return z3.If(start < target, z3.And(start <= node, node < target), z3.Or(start <= node, node < target))

@@ -209,7 +209,7 @@ class Wording:
 
     def on_the_way(self, nodes: Sequence[Term], is_true: bool) -> str:
         start, node, target = map(self.term, nodes)
-        return f"{node} {self.is_in[is_true]} the ring's interval [{start}, {target})"
+        return f"{node} {self.is_in[is_true]} the ring's interval from {start} to the node before {target}"
 
     def element(self, value: Any) -> str:
         if is_term(value):
