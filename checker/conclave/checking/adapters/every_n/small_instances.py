@@ -18,8 +18,8 @@ from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Verdict
 
 MAX_NODES = 4
-"""With three, a node and one vote are a majority, which hides mistakes in counting: the wrong ``learners`` of ``python
--m benchmarks.elections`` would stay unknown. Five nodes seldom fit into ``MAX_STATES``."""
+"""With three, a node and one vote are a majority, which hides mistakes in counting.
+Five nodes seldom fit into ``MAX_STATES``."""
 
 ALL_SIZES = range(1, MAX_NODES + 1)
 
