@@ -1,4 +1,8 @@
-"""The predicates of up to three nodes that guessed lemmas and measures are made of."""
+"""The predicates of up to three nodes that guessed lemmas and measures are made of.
+
+They follow from the declared types: the states of a node's variables, comparisons between them, the order of the nodes,
+and the messages in transit. Start with ``Predicates._formulas``, which lists them.
+"""
 
 from collections.abc import Iterator, Sequence
 from functools import cached_property
