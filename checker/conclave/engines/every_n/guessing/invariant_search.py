@@ -53,7 +53,12 @@ MAX_EFFORT = 2 * 10**7
 """The search gives up after this many counterexamples, lemmas without a proof, or units of ``Candidates.effort``."""
 
 FIRST_FAILURES = 5
-"""After this many lemmas without a proof, the argument is probably not about votes alone, and that search pauses."""
+FIRST_FAILURES_WITH_TERMS = 12
+"""After this many lemmas without a proof, the argument is probably not about votes alone, and that search pauses.
+
+A higher value delays the draft ``lend``. With terms, all guesses fail that hold only until a second election, which the
+samples may lack. ``test_lemmas_over_history_variables_are_inferred`` takes far longer if the search pauses before that.
+"""
 
 UNTESTED = 20
 """After this many counterexamples, a guess is tested on further runs. Easy proofs end sooner, and save that time."""
@@ -101,6 +106,7 @@ def search_about_rules(
         if isinstance(proof, dict):
             return proof
 
+    patience = FIRST_FAILURES_WITH_TERMS if rules.vocabulary.unbounded else FIRST_FAILURES
     votes = None
     by_votes = None
     if rules.vocabulary.has_majorities and rules.histories:
@@ -108,7 +114,7 @@ def search_about_rules(
         if not stated and not is_refuted and _has_many_message_kinds(rules):
             for nodes in FURTHER_SIZES:
                 votes.admit(simulation.states(nodes, STATES[NODES]))
-        by_votes = votes.run(FIRST_FAILURES)
+        by_votes = votes.run(FIRST_FAILURES if is_refuted else patience)
     if is_refuted or isinstance(by_votes, dict):
         return by_votes
 
@@ -116,7 +122,7 @@ def search_about_rules(
     if votes is None or isinstance(by_rules, dict):
         return by_rules
 
-    resumed = votes.run(MAX_FAILURES - FIRST_FAILURES)
+    resumed = votes.run(MAX_FAILURES - patience)
     if isinstance(resumed, dict):
         return resumed
     return by_rules or resumed or by_votes
