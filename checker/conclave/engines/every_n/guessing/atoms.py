@@ -188,7 +188,8 @@ class Atoms:
             yield value
         elif kind.low is None:
             members = member_terms(kind.sort)
-            yield from (value == member for member in members[len(members) == 2 :])
+            tested = members[1:] if len(members) == 2 else members  # of two tests, one would negate the other
+            yield from (value == member for member in tested)
         elif not self.is_node(kind) and reach > Reach.FIELDS:
             yield value > 0
             if kind.first is not None:

@@ -1,7 +1,10 @@
-"""The predicates of up to three nodes that guessed lemmas and measures are made of.
+"""The predicates of up to three nodes that the lemmas about nodes, and guessed measures, are made of.
 
-They follow from the declared types: the states of a node's variables, comparisons between them, the order of the nodes,
-and the messages in transit. Start with ``Predicates._formulas``, which lists them.
+``Predicates._formulas`` lists them: tests of a node's variables, comparisons, the order of nodes, and that some message
+is in transit. Each is written once, about the first nodes; ``node_scopes.py`` applies it to the others. A quantifier
+has to come from ``exists``, whose form ``rows.py`` and the wording rely on.
+
+A missing predicate can cost a proof, but cannot make one wrong. Each further one slows every search.
 """
 
 from collections.abc import Iterator, Sequence
@@ -151,7 +154,8 @@ class Predicates:
             yield entry
         elif kind.low is None:
             members = member_terms(kind.sort)
-            yield from (entry == member for member in members[len(members) == 2 :])
+            tested = members[1:] if len(members) == 2 else members  # of two tests, one would negate the other
+            yield from (entry == member for member in tested)
         elif kind.optional:
             yield entry == NIL
         elif self._is_identifier(entry):
