@@ -35,6 +35,8 @@ REFUTED = {("8c74324", "overriding.py:MyRaftJoint"): ("progress",)}
 ``MyRaftJoint``: a leader begins to remove itself and loses its term. It has the longer log, so it refuses its vote, but
 without ``removed_stand`` it cannot become a candidate.
 """
+RECOVERING = ("overriding.py:MyBully",)
+"""Only endless wrong suspicions keep these from recovering. Recovery assumes that they stop, like all faults."""
 
 
 def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
@@ -52,6 +54,8 @@ def test_a_subclass_gives_what_it_gave(
     assert refuted.items() <= found["verdicts"].items()
 
     expected = recorded["verdicts"] | refuted
+    if name in RECOVERING:
+        expected["recovery"] = "holds"
     changes = {(was, found["verdicts"].get(one)) for one, was in expected.items()}
     withdrawn = {("holds", "unknown")} if is_corrected(model, release) else set()
     assert {(was, now) for was, now in changes if was != now} <= withdrawn
