@@ -8,7 +8,7 @@ import pytest
 
 from conclave import Coordination, Counter, Crashes, Map, Range, Var, invariant, lemma, measure, rule, when, within
 from conclave.base.deadline import Cause
-from conclave.checking.run_engine import run_engine
+from conclave.checking.run_engine import dispatch, run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.language.model import Model
 from conclave.models.latch import Latch
@@ -160,7 +160,8 @@ def test_the_explorer_completes_a_proof_for_close_counters(
 ) -> None:
     """With a spread of 2, its only run ends at the horizon, and so shows nothing."""
     path = tmp_path / "proof.smt2"
-    decide(family(), "goal", "induction", path)
+    request = Request(family(), f"{__file__}:{family.__name__}", ["goal"], options={"certificate": path})
+    dispatch(request, "induction")  # a whole check keeps no certificate of a proof that shows nothing
     path.write_text(path.read_text().replace('; lemmas: ["near"]', "; lemmas: []"))
     _, check = check_certificate(path)
     assert (check.accepted, "the explorer has checked the others" in check.reason) == (reaches_goal, reaches_goal)
