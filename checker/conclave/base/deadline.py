@@ -10,6 +10,7 @@ A second Ctrl-C raises at once. ``time_limit`` interrupts work that does not pol
 
 from __future__ import annotations
 
+import os
 import signal
 import sys
 import threading
@@ -200,16 +201,24 @@ def _on_interrupt(signum: int, frame: FrameType | None) -> None:
         active.is_interrupted = True
 
 
+_uninterrupted_process: int | None = None
+"""This is no flag, since a process that is forked in such a block never leaves it, but needs its own alarms."""
+
+
 @contextmanager
 def uninterrupted() -> Iterator[None]:
-    """Defer Ctrl-C during a short block. Processes started in it keep the signal blocked forever."""
+    """Defer Ctrl-C and time limits during a short block. Processes started in it keep SIGINT blocked forever."""
+    global _uninterrupted_process
     if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "pthread_sigmask"):
         yield
         return
     old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+    outer = _uninterrupted_process
     try:
+        _uninterrupted_process = os.getpid()
         yield
     finally:
+        _uninterrupted_process = outer
         signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
 
 
@@ -296,6 +305,8 @@ def _on_alarm(signum: int, frame: FrameType | None) -> None:
     In a finalizer or a hook of a fork, Python would print and drop the exception. While a context manager is entered
     or exited, its resources would leak.
     """
+    if _uninterrupted_process == os.getpid():
+        return
     caller = frame
     while caller is not None:
         code = caller.f_code

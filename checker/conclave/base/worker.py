@@ -337,7 +337,7 @@ def _kill_on_close(watched: socket.socket, child: int) -> None:
 
 
 def _kill(child: int) -> int | None:
-    with suppress(ProcessLookupError, ChildProcessError):  # the caller ignores SIGCHLD
+    with uninterrupted(), suppress(ProcessLookupError, ChildProcessError):  # the caller ignores SIGCHLD
         os.kill(child, signal.SIGKILL)
         return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
     return None
