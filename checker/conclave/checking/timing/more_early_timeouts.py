@@ -30,8 +30,10 @@ _MAX_STATES = 1_000_000
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _USUAL_GROWTH = 25
-"""From one early timeout to three. This only orders the searches. With much less, ``randomized-tolerant crashes=1``
-makes one more in vain; with much more, small models are searched with two although three would fit.
+"""From one early timeout to three. If three are unlikely to fit, they are searched only after two have.
+
+With much less, ``randomized-tolerant crashes=1`` makes one more search in vain. With much more, further models lose the
+partial search with three, and the violations that only it would find.
 """
 _FEW_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
