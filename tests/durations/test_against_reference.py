@@ -14,7 +14,7 @@ import pytest
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import State
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
@@ -39,7 +39,7 @@ class Case:
 
     def __init__(self, made: RandomModel) -> None:
         self.made = made
-        self.tick = clock_of(made.model()).resolution  # the reference checks that it divides all that it meets
+        self.tick = timing_of(made.model()).resolution  # the reference checks that it divides all that it meets
         self.simulation = Simulation(made.source, self.tick)
         self.graph = self.simulation.graph(MOST_WORLDS)
 

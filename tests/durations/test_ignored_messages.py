@@ -16,7 +16,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd.forking import iterate_apart
 from conclave.engines.confluence.ignored_messages import find_ignored
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 from tests.durations.test_elections import FOLDER, parsed
@@ -149,7 +149,7 @@ def drops_messages(run: Run) -> bool:
 
 
 def reduced_system(system: Any) -> Any:
-    proof = find_ignored(system, clock_of(system.model), MEMORY, wants_idle=True)
+    proof = find_ignored(system, timing_of(system.model), MEMORY, wants_idle=True)
     return replace(system, ignored=tuple(iterate_apart("proof", proof)))
 
 

@@ -5,7 +5,7 @@ import pytest
 from conclave import UNLIMITED, check
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.errors import ModelMistake, UsageError
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome
 
 ONCE = [
@@ -47,9 +47,9 @@ def test_where_messages_pile_up(name, parameters):
 @pytest.mark.parametrize("name", [name for name in shipped_models() if find_model(name)().networks])
 def test_each_fault_once(name):
     refused = []
-    clock = clock_of(find_model(name)())
+    clock = timing_of(find_model(name)())
     for fault in FAULTS:
-        parameters = {"drift": clock.resolution} if clock and "drift" in fault else fault
+        parameters = {"drift": clock.resolution} if "drift" in fault else fault
         try:
             assert has_no_model_error(name, **parameters), parameters
         except UsageError:
@@ -62,4 +62,4 @@ def test_each_fault_once(name):
 def test_a_parameter_that_makes_the_ticks_too_fine_is_named(parameter, given, proposed):
     with pytest.raises(ModelMistake, match=f"{parameter}={proposed} for {given}"):
         find_model("raft-timed")(**{parameter: given})
-    assert clock_of(find_model("raft-timed")(**{parameter: proposed})).resolution >= 50
+    assert timing_of(find_model("raft-timed")(**{parameter: proposed})).resolution >= 50

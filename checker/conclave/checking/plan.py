@@ -33,7 +33,8 @@ from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
-from conclave.language.timeouts.expansion import fairness_for_starvation, is_timed
+from conclave.language.timeouts.expansion import fairness_for_starvation
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
@@ -141,7 +142,11 @@ def _as_given(check: Check) -> Run:
 def _starves_as_given(request: Request) -> bool:
     """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
     model = request.model
-    return is_timed(model) and not further_questions(model, request.is_bounded) and not fairness_for_starvation(model)
+    return (
+        timing_of(model).has_timeouts
+        and not further_questions(model, request.is_bounded)
+        and not fairness_for_starvation(model)
+    )
 
 
 def _second_opinion(check: Check) -> Run:
@@ -166,7 +171,7 @@ def _start_walks_with_counters(check: Check, of_states: Run) -> None:
 
 
 def _has_timeouts(check: Check) -> bool:
-    return is_timed(check.request.model)
+    return timing_of(check.request.model).has_timeouts
 
 
 def _more_early_timeouts(check: Check) -> Run:

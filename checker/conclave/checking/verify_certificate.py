@@ -50,7 +50,7 @@ from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import budget_of
-from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
@@ -106,7 +106,7 @@ def check_certificate(
 
 
 def _unless_starved(check: CertificateCheck, request: Request) -> CertificateCheck:
-    if not is_timed(request.model) or budget_of(request.model) == UNLIMITED or request.selection.temporal:
+    if not timing_of(request.model).has_timeouts or budget_of(request.model) == UNLIMITED or request.selection.temporal:
         return check
     found = search_starvation(request, dispatch)
     if found is None or is_unfinished(found):
@@ -186,7 +186,7 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
 def _timing_limits(request: Request) -> tuple[Limit, ...]:
     budget = budget_of(request.model)
     assumptions = list(assumed_urgency(request.model))
-    if budget is not None and is_timed(request.model):
+    if budget is not None and timing_of(request.model).has_timeouts:
         is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
         assumptions += timing_assumptions(request.model, budget, is_linear)
     return timing_limits(assumptions)

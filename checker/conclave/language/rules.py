@@ -45,7 +45,7 @@ class RuleKind(Enum):
     FAULT = "fault"
 
 
-class Timing(Enum):
+class Pace(Enum):
     """How a step relates to time in a model with timers."""
 
     LATE = "late"  # can be delayed arbitrarily
@@ -67,7 +67,7 @@ class RuleMark:
     network: Any = None
     by: object = FIRST_NODE
     at: Domain[Any] | None = None
-    timing: Timing = Timing.LATE
+    timing: Pace = Pace.LATE
     may_hang: bool = False
     per: FairnessGroup = FairnessGroup.STEP
     is_timeout: bool = False
@@ -105,10 +105,10 @@ def parse_fairness(fair: object, name: str) -> tuple[Fairness, FairnessGroup]:
     raise mistake_here(f"fair={fair!r} on {name}", f'write fair="weak", fair="strong" or fair=None; {groups}')
 
 
-def _timing(prompt: bool, fair: object, name: str) -> Timing:
+def _timing(prompt: bool, fair: object, name: str) -> Pace:
     if prompt and fair is None:
         raise mistake_here(f"{name} is prompt, but may be put off for ever", "leave out fair=None, or prompt=True")
-    return Timing.PROMPT if prompt else Timing.LATE
+    return Pace.PROMPT if prompt else Pace.LATE
 
 
 @overload

@@ -7,7 +7,7 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.loading.find_model import find_model
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 
 HEAD = """\
 from conclave import *
@@ -97,14 +97,14 @@ def test_a_duration_is_invalid_only_where_a_timer_starts_with_it(load):
     ],
 )
 def test_a_tick_is_the_common_factor(load, after, parameters, resolution):
-    assert clock_of(load(waiting(f"after={after}"))(**parameters)).resolution == resolution
+    assert timing_of(load(waiting(f"after={after}"))(**parameters)).resolution == resolution
 
 
 def test_wide_ranges_in_fine_ticks_are_refused_unless_the_resolution_is_given(load):
     cls = load(waiting("after=(150, 300)"))
     with pytest.raises(ModelMistake, match=r"multiples of 50 \(latency=50 for 1\)"):
         cls(latency=1)
-    assert clock_of(cls(latency=1, resolution=1)).latency == 1
+    assert timing_of(cls(latency=1, resolution=1)).latency == 1
 
 
 def test_a_resolution_has_to_divide_the_durations(load):
@@ -124,7 +124,7 @@ def test_a_model_without_durations_keeps_the_names_for_itself(load):
     def restart_timer(self, i, after):
         self.tries[i] = after
 """)
-    assert clock_of(cls()) is None
+    assert not timing_of(cls()).has_durations
     assert len(verdict_of(cls, "uniqueness", n=2).trace) == 2
 
 

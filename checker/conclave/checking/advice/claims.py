@@ -17,7 +17,7 @@ from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.election_properties import (
@@ -80,7 +80,7 @@ def _with_strong_fairness(strong: tuple[str, ...], trace: Trace | None) -> Sugge
     if trace is None:
         return None
     own = (rule for rule in rules_owed_by_strong_fairness(trace) if not belongs_to_environment(rule))
-    starved = [rule for rule in own if not (rule.expiry and clock_of(trace.model))]  # the clock makes it expire
+    starved = [rule for rule in own if not timing_of(trace.model).has_timer(rule)]  # the clock makes it expire
     names = tuple(dict.fromkeys([*strong, *(rule.name for rule in starved)]))
     if names == strong:
         return None

@@ -35,10 +35,10 @@ from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, budget_of
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.random_loops import random_rules_in_loop
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -69,7 +69,7 @@ def _without_duration(model: Model) -> list[str]:
 def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     model = trace.model
     loop = _loop(trace)
-    if loop and clock_of(model) is not None:
+    if loop and timing_of(model).has_durations:
         if ranges := TimedRun(trace).ranges_against_ties():
             edits = " and ".join(f"{name} after={after}, random=True" for name, after in ranges.items())
             change = _redecorated(model, {name: {"after": after, "is_random": True} for name, after in ranges.items()})
@@ -87,7 +87,7 @@ def break_ties(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggesti
 
 def name_repeated_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     """Find candidates that block each other without a tie, although they can still elect a leader."""
-    if not _loop(trace) or clock_of(trace.model) is None or most_lasting_leaders(trace):
+    if not _loop(trace) or not timing_of(trace.model).has_durations or most_lasting_leaders(trace):
         return
     run = TimedRun(trace)
     expiries = run.random_expiries()
@@ -114,7 +114,7 @@ def give_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     effect = "" if overtaking is None else f", so {overtaking[0]} expires while {overtaking[1]} is still waiting"
     text = f"timeouts without a duration have no order{effect}. Give {join_with_and(names)} after="
     waits = [name for name in names if name not in beats]
-    if clock_of(model) is not None:
+    if timing_of(model).has_durations:
         yield Suggestion(f"{text}, too")
     elif beats and waits:
         example = {name: 1 if name in beats else _duration(model, name, 2) for name in names}
@@ -134,7 +134,7 @@ def give_durations(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
 
 
 def _staying_synchronous(model: Model) -> str:
-    is_synchronous = clock_of(model) is None and budget_of(model) == 0
+    is_synchronous = not timing_of(model).has_durations and budget_of(model) == 0
     return f". Then {SLOW_LINKS}=0 takes the place of {EARLY_TIMEOUTS}=0" if is_synchronous else ""
 
 
@@ -173,8 +173,8 @@ def declare_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
     plain = [step for step in _loop(trace) if step.rule.kind is RuleKind.RULE and step.rule.method not in timeouts]
     has_heartbeat = any(is_heartbeat(model, step) for step in _loop(trace) if step.received is None)
     repeated = [step.rule for step in plain if step.sent or has_heartbeat]
-    names = sorted({rule.name for rule in repeated if is_users(rule) and rule.timing is Timing.LATE})
-    if not names or (has_clock(model) and clock_of(model) is None):
+    names = sorted({rule.name for rule in repeated if is_users(rule) and rule.timing is Pace.LATE})
+    if not names or (has_clock(model) and not timing_of(model).has_durations):
         return
 
     text = (
@@ -191,7 +191,7 @@ def declare_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
 
 
 def restart_timers(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
-    if clock_of(trace.model) is None or "restart_timer" in names_in_user_code(type(result.model)):
+    if not timing_of(trace.model).has_durations or "restart_timer" in names_in_user_code(type(result.model)):
         return
     if count_faults(trace).keys() - {"crashes"}:  # the node may have had a reason
         return
@@ -225,7 +225,7 @@ def add_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggest
         yield Suggestion(f"{problem}. To notice that, {_HEARTBEATS}")
     elif trace.loop_start == len(trace) and any(step.sent for step in trace) and not misses_majority(trace):
         text = "the nodes wait forever. Add a @timeout(after=...) that starts the election again while a node waits"
-        if clock_of(trace.model) is not None:
+        if timing_of(trace.model).has_durations:
             text += ", and lasts longer than an election"
         elif timeouts := _without_duration(trace.model):
             text += f", and give {join_with_and(timeouts)} a much shorter after={_staying_synchronous(result.model)}"
@@ -242,7 +242,7 @@ def end_early_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[
 
 
 def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
-    budget = EARLY_TIMEOUTS if clock_of(trace.model) is None else SLOW_LINKS
+    budget = EARLY_TIMEOUTS if not timing_of(trace.model).has_durations else SLOW_LINKS
     if budget_of(trace.model) is None or not count_faults(trace)[budget] or verdict.outcome is not Outcome.VIOLATED:
         return
     if getattr(type(result.model), "term_of", Election.term_of) is not Election.term_of:
@@ -259,7 +259,7 @@ def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
 
 def assume_urgency(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
     has_loop = trace.loop_start not in (None, len(trace))
-    if (has_loop or clock_of(trace.model) is not None) and (suggestion := _with_urgency((), trace)):
+    if (has_loop or timing_of(trace.model).has_durations) and (suggestion := _with_urgency((), trace)):
         yield suggestion
 
 
@@ -271,7 +271,7 @@ def _with_urgency(urgent: tuple[str, ...], trace: Trace | None) -> Suggestion | 
     return Suggestion(
         f"time passes while {join_with_or(names)} is enabled; prompt=True would assume that such a step is never late, "
         "and so remove these runs from every check",
-        _redecorated(trace.model, {name: {"timing": Timing.PROMPT} for name in names}),
+        _redecorated(trace.model, {name: {"timing": Pace.PROMPT} for name in names}),
         price=Price.ASSUMPTION,
         is_guess=trace.loop_start is None and bool(count_faults(trace)),
         retry=lambda found: _with_urgency(names, found.trace),
@@ -281,13 +281,13 @@ def _with_urgency(urgent: tuple[str, ...], trace: Trace | None) -> Suggestion | 
 def _late_steps(trace: Trace) -> list[str]:
     """Return the user's rules that wait while time passes: in the loop of a run, if it has one."""
     model = trace.model
-    may_be_late = [rule for rule in model.rules if rule.is_fair and rule.timing is Timing.LATE and is_users(rule)]
-    if clock_of(model) is not None:  # durations and the latency bound the others
+    may_be_late = [rule for rule in model.rules if rule.is_fair and rule.timing is Pace.LATE and is_users(rule)]
+    if timing_of(model).has_durations:  # durations and the latency bound the others
         may_be_late = [rule for rule in may_be_late if rule.expiry is None and rule.network is None]
     if not may_be_late:
         return []
 
     observer = Observer(model)
-    ticks = (step for step in _loop(trace) or trace if step.rule.timing is Timing.TICK)
+    ticks = (step for step in _loop(trace) or trace if step.rule.timing is Pace.TICK)
     waiting = {step.rule for tick in ticks for step in observer.enabled(tick.before)}
     return list(dict.fromkeys(rule.method for rule in may_be_late if rule.name in waiting))

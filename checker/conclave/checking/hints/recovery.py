@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from conclave.language.election import Election, takes_turns
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -16,7 +16,7 @@ def recovery_notes(result: Run) -> Iterator[str]:
     if verdict is None or not isinstance(model, Election):
         return
 
-    if verdict.outcome is Outcome.HOLDS and verdict.failover is None and clock_of(model) is not None:
+    if verdict.outcome is Outcome.HOLDS and verdict.failover is None and timing_of(model).has_durations:
         yield "the longest time without a leader needs --engine explorer; other engines check a limit, leader_within="
 
     has_rules = Traits.of(model).has_editable_rules

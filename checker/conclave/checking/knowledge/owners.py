@@ -13,7 +13,7 @@ from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.transitions.system import Cell
 
 _OF_THE_SERVICE = ("noted", "watches", "has_event", "has_read", "has_session", "session_left")
@@ -27,8 +27,7 @@ def owners_of(model: Model, cells: Sequence[Cell], writers: Mapping[int, set[Pla
     """
     nodes = _node_domains(model)
     parties = model.party_type or ()
-    clock = clock_of(model)
-    timers = () if clock is None else clock.timers.values()
+    timers = timing_of(model).timers.values()
 
     owners: dict[int, Plain] = {}
     for name, own in groupby(cells, lambda cell: cell.variable):

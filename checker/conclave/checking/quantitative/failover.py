@@ -18,9 +18,9 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.language.formulas.formula import Atom
 from conclave.language.model import Rule
-from conclave.language.rules import RuleKind, Timing
-from conclave.language.timeouts.clock import Clock
-from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader, must_be_received, restarts_outage
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.timing import Timing
+from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader, restarts_outage
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
@@ -30,7 +30,7 @@ from conclave.semantics.traces.trace import Trace
 LEADERLESS = Atom("a leader is owed", is_owed_a_leader)
 
 
-def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
+def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
     """Raise ``NeedsFullGraph`` if a graph of representatives cannot give the figure, or its run."""
     runs.evaluate([LEADERLESS])
     is_leaderless = runs.values(LEADERLESS).holds
@@ -55,17 +55,17 @@ def longest_failover(runs: RunGraph, clock: Clock) -> Failover:
     raise ReplayError(f"a run that is to be without a leader for {longest.value} ticks is so for {counted}")
 
 
-def _keeps_time(clock: Clock, rule: Rule) -> bool:
+def _keeps_time(clock: Timing, rule: Rule) -> bool:
     """Return whether a step is a tick, or one for which ticks may wait."""
     if rule in HORIZONS:
         return rule is HORIZONS[0]
-    is_clocked = rule.timing is not Timing.LATE or rule.expiry is not None or must_be_received(clock, rule)
+    is_clocked = rule.timing is not Pace.LATE or rule.expiry is not None or clock.must_be_received(rule)
     return is_clocked and rule.kind is not RuleKind.FAULT
 
 
 def _longest_path(runs: RunGraph, is_leaderless: BoolArray) -> Extremum:
     goes_on = runs.labels_of(lambda rule: not restarts_outage(rule) and rule not in HORIZONS)
-    is_tick = runs.labels_of(lambda rule: rule.timing is Timing.TICK)
+    is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)
     return longest_stretch(runs.graph, ~is_leaderless, goes_on, is_tick, runs.trimmed)
 
 
@@ -96,5 +96,5 @@ def _final_ticks(trace: Trace) -> int:
     for step in dropwhile(lambda step: not clocked.moment(step.before).is_owed_a_leader, reversed(trace.steps)):
         if restarts_outage(step.rule) or not clocked.moment(step.before).is_owed_a_leader:
             break
-        ticks += step.rule.timing is Timing.TICK
+        ticks += step.rule.timing is Pace.TICK
     return ticks

@@ -42,9 +42,8 @@ from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import OR, Atom, Formula, atom
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
-from conclave.language.rules import RuleKind, Timing
-from conclave.language.timeouts.clock import clock_of
-from conclave.semantics.interpreter.clocked_steps import is_urgent
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
@@ -78,7 +77,7 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     solver = MdpSolver(_progress_reporter(request))
     partial_results = list[tuple[str, str]]()
     query, event = _reachability_problem(runs, until, solver)
-    may_miss_in_time = clock_of(runs.exploration.model) is not None and query.traps.any()
+    may_miss_in_time = timing_of(runs.exploration.model).has_durations and query.traps.any()
     if may_miss_in_time and (standstill := describe_starvation(starving_run(runs))):
         raise UsageError(standstill)
     if umb is not None:
@@ -285,7 +284,7 @@ def _parse_reward(runs: RunGraph, key: Any, steps: Any) -> RewardStructure:
 
 
 def _is_tick(rule: Rule) -> bool:
-    return rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT
+    return rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT
 
 
 def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
@@ -295,9 +294,9 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     often, ticks form a cycle.
     """
     rules = runs.exploration.model.rules
-    clock = clock_of(runs.exploration.model)
+    clock = timing_of(runs.exploration.model)
     ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
-    urgent = _enabled_states(runs, [rule for rule in rules if is_urgent(clock, rule)])
+    urgent = _enabled_states(runs, [rule for rule in rules if clock.is_urgent(rule)])
     untimed = query.before_goal & ~ticks & ~urgent
 
     tick = OR.join(rule.name for rule in rules if _is_tick(rule))
@@ -306,7 +305,7 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     names = []
     if waiting.any():
         slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
-        slow = [rule for rule in slow if not is_urgent(clock, rule)]
+        slow = [rule for rule in slow if not clock.is_urgent(rule)]
         names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()]
 
     if names:

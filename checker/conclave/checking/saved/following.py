@@ -16,7 +16,7 @@ from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.diagnostics.source_positions import exception_position
 from conclave.language.model import Model, Rule, State
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.tables import NumberedType
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -112,7 +112,7 @@ class _Follower:
 
     def in_ticks(self, wanted: SavedStep, ticks: int) -> list[SavedStep]:
         rule = self._rules.get(wanted.rule)
-        if ticks == 1 or rule is None or rule.timing is not Timing.TICK or rule.kind is RuleKind.FAULT:
+        if ticks == 1 or rule is None or rule.timing is not Pace.TICK or rule.kind is RuleKind.FAULT:
             return [wanted]
         if not wanted.arguments:
             return [wanted] * ticks
@@ -159,7 +159,7 @@ class _Follower:
                 if isinstance(value, str) and argument.type.show(argument.value) != value:
                     break
                 # Seeds and counts are too many for the interpreter to list.
-                is_free = not argument.is_shown or rule.timing is Timing.TICK
+                is_free = not argument.is_shown or rule.timing is Pace.TICK
                 is_number = is_free and isinstance(argument.type, NumberedType) and isinstance(value, int)
                 arguments.append(replace(argument, value=value) if is_number and value in argument.type else argument)
             else:
@@ -173,7 +173,7 @@ class _Follower:
             return "a bound cuts it off"
         if not isinstance(obstacle, Disabled):
             enabled = self._interpreter.enabled_steps(self._state)
-            urgent = next(other for other in enabled if self._rules[other.rule].timing is Timing.PROMPT)
+            urgent = next(other for other in enabled if self._rules[other.rule].timing is Pace.PROMPT)
             shown = replace(urgent, arguments=tuple(argument for argument in urgent.arguments if argument.is_shown))
             return f"time cannot pass before {shown}"
 
@@ -181,7 +181,7 @@ class _Follower:
         if rule.counter is not None and getattr(model, rule.counter) == 0:
             return "the parameters allow no further fault of this kind"
         if not Traits.of(model).has_editable_rules:
-            if rule.timing is Timing.TICK:
+            if rule.timing is Pace.TICK:
                 return "a timeout expires earlier, or none is set"
             if rule.kind is RuleKind.FAULT:
                 return "this fault cannot happen here"

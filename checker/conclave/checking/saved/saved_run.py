@@ -11,7 +11,7 @@ from conclave.base.errors import UsageError
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.parameter_text import parse_parameters, shown_parameters
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.tables import NumberedType
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -98,7 +98,7 @@ def value_text(typ: Type, value: Plain) -> Any:
 def _saved_step(step: TraceStep) -> SavedStep:
     arguments: dict[str, str | int] = {}
     for argument in step.step.arguments:
-        is_count = step.rule.timing is Timing.TICK and isinstance(argument.type, NumberedType)
+        is_count = step.rule.timing is Pace.TICK and isinstance(argument.type, NumberedType)
         is_number = is_count or not argument.is_shown
         arguments[argument.name] = int(argument.value) if is_number else argument.type.show(argument.value)
     return SavedStep(step.step.rule, arguments)

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from conclave.base.errors import ModelFault
 from conclave.base.shrinking import shrink_by_halving
 from conclave.checking.beyond.stepper import Action, Edge, OutOfWork, Stepper, Vertex, Walk
-from conclave.language.rules import Fairness, Timing
+from conclave.language.rules import Fairness, Pace
 
 # With lower limits, fewer deletions succeed, and counterexamples stay longer. With higher ones, each failed deletion
 # uses up more of the work that all share. No benchmark measures either.
@@ -49,7 +49,7 @@ class Shrinker:
         self._confirm = confirm
         self._identity = identity
         self._fair = [action for action in stepper.actions if action.rule.is_fair]
-        self._pending = [action for action in self._fair if action.link or action.rule.timing is Timing.PROMPT]
+        self._pending = [action for action in self._fair if action.link or action.rule.timing is Pace.PROMPT]
         self._tried: set[Hashable] = set()
 
     def shrink(self) -> Candidate:

@@ -6,8 +6,8 @@ from conclave.checking.shrinking.variant_search import VariantSearch
 from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.unordered import describe_earliness
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace
 
@@ -19,7 +19,7 @@ def describe_timing_faults(verdict: Verdict, search: VariantSearch) -> str:
         return ""
 
     early = _describe_need(trace, verdict.property, search, EARLY_TIMEOUTS)
-    if clock_of(trace.model) is not None:
+    if timing_of(trace.model).has_durations:
         return f"{_describe_need(trace, verdict.property, search, SLOW_LINKS)} {early}".strip()
     return f"{early} {describe_earliness(trace)}".strip() if early else ""
 

@@ -25,10 +25,10 @@ from conclave.language.data.sizes import NEGATIVE_INT_SIZE
 from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import AnyTiming, budget_of
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
@@ -113,16 +113,17 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     repeated = [other for other in model.rules if any(step.rule == other.name for step in pump.loop)]
     if isinstance(budget_of(model), AnyTiming) or any(other.expiry is Expiry.EARLY for other in repeated):
         return f"Give early_timeouts= a number, or {bound}"
-    if (clock := clock_of(model)) is not None and any(other.timing is Timing.TICK for other in repeated):
-        if any(map(clock.stalled_by, repeated)):
+    timing = timing_of(model)
+    if any(map(timing.time_taken, repeated)):
+        if any(map(timing.stalled_by, repeated)):
             return "Give slow_links= a number"
         if rule.expiry is not None:
             return "Let a fair @receive take these messages, if only to ignore them; a bound on the link stops time"
     plain = [other for other in repeated if other.kind is RuleKind.RULE and other.expiry is None]
-    if timers := [other.name for other in plain if other.timing is Timing.LATE and not belongs_to_environment(other)]:
+    if timers := [other.name for other in plain if other.timing is Pace.LATE and not belongs_to_environment(other)]:
         remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule, and give it after="
         return f"{remedy}. Or, to bound the model, {bound}"
-    if rule.timing is Timing.PROMPT:
+    if rule.timing is Pace.PROMPT:
         return (
             f"If {rule.method} is periodic, write @timeout(..., after=...), which bounds the delay of messages. "
             f"Or {bound}; time stops at that bound, so messages that are later are not checked"
@@ -191,7 +192,7 @@ def _bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> s
     if is_falling:
         return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
     purpose = "To bound the model,"
-    if clock_of(model) is None and len(declared_timeouts(model)) > 1:
+    if not timing_of(model).has_durations and len(declared_timeouts(model)) > 1:
         purpose = "First give each timeout its after=, since one may keep overtaking another. If it still grows,"
     elif _has_slow_links(model):
         purpose = f"First see what holds with {SLOW_LINKS}=0. If it still grows,"
@@ -200,7 +201,7 @@ def _bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> s
 
 
 def _has_slow_links(model: Model) -> bool:
-    return clock_of(model) is not None and bool(model.networks and model.parameters[SLOW_LINKS])
+    return bool(timing_of(model).links and model.parameters[SLOW_LINKS])
 
 
 def _expression_for(path: str, node: str) -> str:
@@ -294,7 +295,7 @@ def _describe_trend(model: Model, samples: dict[int, list[State]]) -> str:
         has_grown = first < middle < last and last >= max(_MIN_GROWN, 2 * first)
         if not has_grown or not _may_reach(part_type, _HEADROOM * extent):
             continue
-        if part in model.networks and clock_of(model) is not None:  # a stall ends, and a bound would stop time
+        if part in timing_of(model).links:  # a stall ends, and a bound would stop time
             continue
         if is_limited(model, part, is_falling, [*samples.values()][-1]):
             continue

@@ -23,10 +23,10 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Message
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
@@ -63,8 +63,8 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
 
     Random runs rarely stall a link for long, so this counts what a run without faults sends in that time.
     """
-    clock = clock_of(model)
-    if clock is None or not any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or not may_interpret_first(model):
+    clock = timing_of(model)
+    if not clock.links or not any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or not may_interpret_first(model):
         return {}
 
     stall = clock.longest_stall + clock.latency
@@ -84,7 +84,7 @@ def _timed_messages(model: Model, ticks: int) -> Iterator[tuple[int, Message]]:
     """Yield the messages of a run without faults, each with its tick. Deliveries come first, so that ties are rare."""
     interpreter = Interpreter(model)
     rules = sorted((rule for rule in model.rules if rule.kind is not RuleKind.FAULT), key=lambda rule: not rule.network)
-    passing = {rule.name for rule in rules if rule.timing is Timing.TICK}
+    passing = {rule.name for rule in rules if rule.timing is Pace.TICK}
     state = random_initial_state(model, Random(0))
     now = 0
     for _ in range(_TIMED_RUN_LENGTH):

@@ -34,7 +34,7 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
@@ -167,7 +167,7 @@ class _SizeSearch:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
             links = fifo_networks(model)
-            least = _FIRST_CAPACITY * (2 if is_timed(model) else 1)  # a timeout sends its messages again
+            least = _FIRST_CAPACITY * (2 if timing_of(model).has_timeouts else 1)  # a timeout sends its messages again
             longer = {name: max(size, least) for name, size in _values(model).items() if name in links}
             model = resized(model, longer)
         elif self._engine == BDD:  # only its slowest encoding can show an overflow

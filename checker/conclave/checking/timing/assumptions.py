@@ -3,15 +3,12 @@
 from collections.abc import Iterator, Mapping
 
 from conclave.base.numerals import plural
-from conclave.language.classes.bound_rules import Expiry
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
-from conclave.language.timeouts.clock import Clock, clock_of
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS
-from conclave.language.timeouts.settling import tying_timeouts
+from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.notes import certificate_note
@@ -39,10 +36,9 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
     """Yield what a proof with ``checked`` early timeouts assumes. ``is_linear``: it is about an LTL formula."""
     early = AssumptionKind.EARLY_TIMEOUTS
-    clock = clock_of(model)
-    if clock is not None:
-        yield from _assumptions_on_clock(model, clock)
-    if checked == 0 and clock is not None:
+    clock = timing_of(model)
+    yield from _assumptions_on_clock(model, clock)
+    if checked == 0 and clock.has_durations:
         text = f"timers keep their durations; the resolution of time is {clock.resolution}"
         yield Assumption(early, covered=0, text=text)
     elif checked == 0:
@@ -57,7 +53,7 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
         yield from _assumptions_on_ties(model)
 
 
-def _assumptions_on_clock(model: Model, clock: Clock) -> Iterator[Assumption]:
+def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
     if not clock.links:
         return
     slow_links = model.parameters[SLOW_LINKS]
@@ -79,14 +75,8 @@ def _assumptions_on_clock(model: Model, clock: Clock) -> Iterator[Assumption]:
         yield Assumption(AssumptionKind.LONGEST_STALL, covered=stall, text=text)
 
 
-def _random_timeouts(model: Model) -> list[str]:
-    if clock_of(model) is not None:
-        return tying_timeouts(model.rules)
-    return [rule.method for rule in model.rules if rule.expiry is Expiry.TOGETHER and rule.kind is RuleKind.FAULT]
-
-
 def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
-    if random := _random_timeouts(model):
+    if random := timing_of(model).random_timeouts(model.rules):
         text = f"ties of {join_with_and(random)} stop eventually"
         for name in random:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
@@ -102,7 +92,11 @@ def notes_on_first_budget(result: Run) -> Iterator[str]:
                 yield certificate_note(verdict.certificate, f"the certificate is about {about_one}")
         if result.chances is not None or result.costs:
             yield f"the probabilities and costs are about {about_one}"
-    if result.chances is not None and not result.chances.is_certain and (random := _random_timeouts(model)):
+    if (
+        result.chances is not None
+        and not result.chances.is_certain
+        and (random := timing_of(model).random_timeouts(model.rules))
+    ):
         yield (
             f"random=True gives the ties of {join_with_and(random)} no probability, so a scheduler may repeat them "
             "forever; to compute with chance, let a Uniform parameter decide who goes on"

@@ -15,8 +15,8 @@ from conclave.checking.timing.urgency import prompt_rules
 from conclave.language.classes.bytecode import reachable_functions
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import Model, Rule
-from conclave.language.rules import Timing
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.rules import Pace
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
@@ -39,7 +39,7 @@ def account_for_bounded_links(request: Request, result: Run) -> Run:
         return result
 
     problem = f"time stops if a bound on a link cuts off {join_with_or(names)}, which limits how late a message can be"
-    if clock_of(model) is not None and not request.is_bounded:
+    if timing_of(model).has_durations and not request.is_bounded:
         remedy = "remove that within, since latency and slow_links bound the links, or accept it with --bounded"
         return withheld(result, Stop(Cause.HORIZON, f"{problem}; {remedy}"), _is_cut_short)
 
@@ -55,12 +55,12 @@ def _is_cut_short(verdict: Verdict) -> bool:
 
 
 def _urgent_rules(model: Model) -> list[Rule]:
-    clock = clock_of(model)
-    if clock is None:
+    clock = timing_of(model)
+    if not clock.has_durations:
         return prompt_rules(model)
     timed = {name for name, timeout in clock.timeouts.items() if timeout.has_deadline}
     own = (rule for rule in model.rules if rule.is_fair and not belongs_to_environment(rule))
-    return [rule for rule in own if rule.timing is Timing.PROMPT or rule.name in timed or rule.network in clock.links]
+    return [rule for rule in own if rule.timing is Pace.PROMPT or rule.name in timed or rule.network in clock.links]
 
 
 def guard_reads_network(model: Model, rule: Rule, guard: str = "when") -> bool:

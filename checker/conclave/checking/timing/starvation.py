@@ -13,7 +13,7 @@ from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
 from conclave.semantics.requests.request import Request
@@ -160,4 +160,4 @@ def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budge
 def may_wait_for_counting(model: Model) -> bool:
     """In the counted copy, a step that only counts has no effect, and no timeout waits for it. A delivery has one."""
     own = (rule for rule in model.rules if rule.network is None and not belongs_to_environment(rule))
-    return any(rule.delays_timeouts or rule.timing is Timing.PROMPT for rule in own)
+    return any(rule.delays_timeouts or rule.timing is Pace.PROMPT for rule in own)

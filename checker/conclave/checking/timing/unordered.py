@@ -8,7 +8,7 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Step
-from conclave.language.timeouts.expansion import waits_for_halts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import budget_names
@@ -71,7 +71,7 @@ def _timer_of(rule: Rule, step: Step) -> str:
 
 def describe_earliness(trace: Trace) -> str:
     """Say why an early timeout of a run may need no fault with real timers; empty if nothing suggests that."""
-    for step in trace if waits_for_halts(trace.model) else ():
+    for step in trace if timing_of(trace.model).waits_for_halts else ():
         if step.rule.expiry is not Expiry.EARLY:
             continue
         name = step.rule.method

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model, Rule
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -12,14 +12,14 @@ from conclave.semantics.traces.trace_text import join_with_or
 
 
 def has_clock(model: Model) -> bool:
-    return any(rule.timing is Timing.TICK and rule.is_fair for rule in model.rules)
+    return any(rule.timing is Pace.TICK and rule.is_fair for rule in model.rules)
 
 
 def prompt_rules(model: Model) -> list[Rule]:
     """Return the rules of the algorithm with ``prompt=True``, if there is time for them to hold up."""
     if not has_clock(model) or not Traits.of(model).has_editable_rules:
         return []
-    return [rule for rule in model.rules if rule.timing is Timing.PROMPT and not belongs_to_environment(rule)]
+    return [rule for rule in model.rules if rule.timing is Pace.PROMPT and not belongs_to_environment(rule)]
 
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:

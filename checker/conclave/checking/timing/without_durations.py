@@ -6,9 +6,9 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
-from conclave.language.timeouts.clock import clock_of
-from conclave.language.timeouts.expansion import DUE, waits_for_halts
+from conclave.language.timeouts.expansion import DUE
 from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, node_type
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -23,12 +23,12 @@ def declared_timeouts(model: Model) -> list[Rule]:
 
 def assumed_expiries(model: Model) -> Iterator[Assumption]:
     """Yield what liveness assumes. A real timer may never expire: a message restarts it, or a shorter one stops it."""
-    clock = clock_of(model)
+    clock = timing_of(model)
     fair = [rule.name for rule in declared_timeouts(model) if rule.is_fair]
-    names = [name for name in fair if clock is None or not clock.timeouts[name].has_deadline]
+    names = [name for name in fair if not clock.has_durations or not clock.timeouts[name].has_deadline]
 
     text = f"every timeout ({', '.join(names)}) expires eventually: no message keeps restarting it"
-    if clock is not None:
+    if clock.has_durations:
         text = f"every timeout without after= ({', '.join(names)}) expires eventually, if its guard stays true"
     elif has_durations(type(model)):
         text += ", since early_timeouts=any ignores after= and restart_timer"
@@ -39,7 +39,7 @@ def assumed_expiries(model: Model) -> Iterator[Assumption]:
 
 def assumed_waiting(model: Model) -> Iterator[Assumption]:
     """Yield what a proof assumes of the timeouts that are not early."""
-    if waits_for_halts(model):
+    if timing_of(model).waits_for_halts:
         yield from _awaited_steps(model)
         yield from _missing_ties(model)
 

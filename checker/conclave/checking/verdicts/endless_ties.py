@@ -19,7 +19,7 @@ from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray, region_of
 from conclave.engines.liveness.graph.scc import find_sccs, trim
 from conclave.engines.liveness.run_graph import RunGraph
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.results.verdict import Stop, Verdict
@@ -70,9 +70,9 @@ def _ties_can_stop(runs: RunGraph) -> BoolArray:
         return components
 
     # A loop in which time passes is fair to timeouts and messages. It must not put off a plain rule either.
-    is_lasting = with_step(loops.labeled(runs.labels_of(lambda rule: rule.timing is Timing.TICK)))
+    is_lasting = with_step(loops.labeled(runs.labels_of(lambda rule: rule.timing is Pace.TICK)))
     for plain in (rules[k] for k in np.unique(runs.labels.rules())):
-        if plain.kind is RuleKind.RULE and plain.is_fair and plain.timing is Timing.LATE and not plain.expiry:
+        if plain.kind is RuleKind.RULE and plain.is_fair and plain.timing is Pace.LATE and not plain.expiry:
             is_of_rule = loops.labeled(runs.labels_of(partial(is_, plain)))
             is_served = with_step(is_of_rule)
             is_served[component[core & ~loops.origins(is_of_rule)]] = True

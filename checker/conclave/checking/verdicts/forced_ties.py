@@ -16,10 +16,9 @@ from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, UI
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.run_graph import RunGraph
-from conclave.language.rules import RuleKind, Timing
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
-from conclave.semantics.interpreter.clocked_steps import is_urgent
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZON
 
 
@@ -81,10 +80,10 @@ class _Game:
         moves = _Moves(graph.states, sources, graph.targets, graph.labels)
 
         random = tying_timeouts(model.rules)
-        is_tick = runs.labels_of(lambda rule: rule.timing is Timing.TICK)[graph.labels]
+        is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)[graph.labels]
         is_drawn = is_tick | runs.labels_of(lambda rule: rule.method in random)[graph.labels]
         is_fair = runs.labels_of(lambda rule: rule.is_fair)[graph.labels]
-        is_untimed = ~is_tick & ~runs.labels_of(lambda rule: is_urgent(clock_of(model), rule))[graph.labels]
+        is_untimed = ~is_tick & ~runs.labels_of(timing_of(model).is_urgent)[graph.labels]
         # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
         is_awaited = is_fair & ~is_untimed & ~moves.origins(is_tick)[sources]
 

@@ -20,7 +20,7 @@ from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -142,7 +142,12 @@ class _Presentation:
 def _describe_timers(verdict: Verdict, diagnosis: Diagnosis) -> str:
     """Say what durations contribute to the run that is shown, unless it needs a fault of timing."""
     trace = verdict.trace
-    if trace is None or verdict.outcome is not Outcome.VIOLATED or clock_of(trace.model) is None or diagnosis.timing:
+    if (
+        trace is None
+        or verdict.outcome is not Outcome.VIOLATED
+        or not timing_of(trace.model).has_durations
+        or diagnosis.timing
+    ):
         return ""
     from conclave.checking.timing.races import describe_race
 

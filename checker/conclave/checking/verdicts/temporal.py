@@ -39,9 +39,8 @@ from conclave.engines.liveness.run_graph import RunGraph, check_growing
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
-from conclave.language.timeouts.clock import clock_of
-from conclave.language.timeouts.expansion import is_timed
 from conclave.language.timeouts.settling import tying_timeouts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
@@ -67,16 +66,17 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         verdict = _verdict(runs, prop, resolve_atoms(runs.exploration.model, formula), builder)
     # A lasso is judged by itself. Every other verdict is about all runs, of which a starved timeout hides some.
     is_about_all_runs = verdict.outcome is Outcome.HOLDS or (verdict.outcome is Outcome.VIOLATED and is_ctl(formula))
-    if is_about_all_runs and is_timed(runs.exploration.model):
+    timing = timing_of(runs.exploration.model)
+    if is_about_all_runs and timing.has_timeouts:
         verdict = _unless_starved(runs, verdict)
     if verdict.outcome is Outcome.HOLDS and not is_ctl(formula) and tying_timeouts(runs.exploration.model.rules):
         from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
 
         verdict = unless_ties_are_endless(runs, verdict)
-    if verdict.outcome is Outcome.HOLDS and prop.function is recovery and (clock := clock_of(runs.exploration.model)):
+    if verdict.outcome is Outcome.HOLDS and prop.function is recovery and timing.has_durations:
         from conclave.checking.quantitative.failover import longest_failover
 
-        verdict = replace(verdict, failover=longest_failover(runs, clock))
+        verdict = replace(verdict, failover=longest_failover(runs, timing))
     return replace(verdict, seconds=time.perf_counter() - started)
 
 
@@ -205,9 +205,9 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
             atoms += atoms_of(witness).values()
 
     model = runs.exploration.model
-    if properties and is_timed(model):
+    if properties and timing_of(model).has_timeouts:
         atoms += atoms_of(none_starves(model)).values()
-    if clock_of(model) and any(prop.function is recovery for prop, _ in properties):
+    if timing_of(model).has_durations and any(prop.function is recovery for prop, _ in properties):
         from conclave.checking.quantitative.failover import LEADERLESS
 
         atoms.append(LEADERLESS)

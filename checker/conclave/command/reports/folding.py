@@ -6,7 +6,7 @@ from itertools import groupby
 
 from conclave.base.numerals import plural
 from conclave.command.reports.flow import MessageFlow
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import MessageOutcome
@@ -63,7 +63,7 @@ def _repetitions(flow: MessageFlow, kind_of: Callable[[TraceStep], Hashable]) ->
     seen: set[Hashable] = set()
     repeated = set()
     for step in flow.trace:
-        if step.number not in landmarks and (step.rule.timing is Timing.TICK or kind_of(step) in seen):
+        if step.number not in landmarks and (step.rule.timing is Pace.TICK or kind_of(step) in seen):
             repeated.add(step.number)
         seen.add(kind_of(step))
         if step.number == flow.trace.loop_start:  # the loop shows all that it consists of
@@ -108,8 +108,8 @@ def describe_fold(trace: Trace, last: int, folded: frozenset[int], axis: TimeAxi
 
     before = next(number for number in range(last, -1, -1) if number not in folded)
     stretch = trace.steps[before:last]
-    rules = [step.step.rule for step in stretch if step.rule.timing is not Timing.TICK]
-    waits = [step.step for step in stretch if step.rule.timing is Timing.TICK]
+    rules = [step.step.rule for step in stretch if step.rule.timing is not Pace.TICK]
+    waits = [step.step for step in stretch if step.rule.timing is Pace.TICK]
     # One step of a live run may pass many ticks.
     ticks = sum(next((one.value for one in step.arguments if one.name == "count"), 1) for step in waits)
 

@@ -11,7 +11,7 @@ from decimal import ROUND_CEILING
 from conclave.command.reports.flow import partition_spans, partition_variables
 from conclave.command.reports.folding import describe_fold
 from conclave.command.reports.timeline.text import timeline_text
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.semantics.results.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
 from conclave.semantics.results.verdict import Bound, Cost
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -116,7 +116,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int, axis: TimeAxis) -> I
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
 
     hidden = (budget_names(trace.model) - hidden_names(trace.model)) | partition_variables(trace.model)
-    is_tick = step.rule.timing is Timing.TICK
+    is_tick = step.rule.timing is Pace.TICK
     for change in step.changes:
         is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires
         if not trace.choice.shows(change.attribute or change.variable, by_default=not is_routine):

@@ -18,8 +18,8 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness
-from conclave.language.timeouts.expansion import is_timed
 from conclave.language.timeouts.settling import tying_timeouts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.starved_timeouts import none_starves
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
 from conclave.semantics.transitions.state_formulas import StateFormulas
@@ -96,7 +96,9 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
             raise Unsupported(f"the formula has more than {MAX_CASES} cases")
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
 
-    if is_timed(system.model):  # a starved timeout hides runs and states, so the proof has to rule that out, too
+    if timing_of(
+        system.model
+    ).has_timeouts:  # a starved timeout hides runs and states, so the proof has to rule that out, too
         starving = patterns_of(to_nnf(none_starves(system.model), positive=False)) or ()
         runs += [_bad_runs(pattern, formulas) for pattern in starving]
     return NegatedProperty(name, formulas.error, runs=tuple(runs))

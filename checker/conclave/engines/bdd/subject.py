@@ -18,7 +18,7 @@ from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.traces.absolute_counters import absolute_model
 from conclave.semantics.transitions.expr import Expr, Op, Terms, cell_of
@@ -95,8 +95,7 @@ def proof_subject(
     ``lifts_link_bounds``: leave out the bounds on the lengths of open links, so that the system has more runs.
     """
     networks = [size.name for size in open_sizes(model) if has_sets and size.name in model.networks]
-    clock = clock_of(model)
-    if networks and clock is not None and clock.latency:
+    if networks and timing_of(model).latency:
         raise Unsupported("with a latency, links need a capacity, since the ages of their messages are counted")
     if networks and last_sent_variables(model):
         raise Unsupported("with partial_sends, links need a capacity, since their last messages are taken back")

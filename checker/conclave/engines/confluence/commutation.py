@@ -27,7 +27,7 @@ from conclave.engines.confluence.invariant import LocalInvariant
 from conclave.engines.confluence.timing import due_cells, waits_for_others, without_timing
 from conclave.engines.confluence.variables import Preimage, Variables
 from conclave.language.faults.partial_sends import last_sent_variables
-from conclave.language.timeouts.expansion import waits_for_halts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.timed_steps import sending
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.expr import Expr, cells_in
@@ -102,7 +102,7 @@ class AbstractSystem:
                 sends = sending(system.terms, system.model, instance)
                 self.prevents_halt[k] = step.succeeds & (abstraction.truth(sends) | self._changes_variable(step))
                 questions.append((self.prevents_halt[k], step.reads | step.writes | cells_in([sends])))
-            elif rule.delays_timeouts or not waits_for_halts(system.model):  # receiving always has an effect
+            elif rule.delays_timeouts or not timing_of(system.model).waits_for_halts:  # receiving always has an effect
                 self.prevents_halt[k] = variables.true
 
         # The effects come last, because they must cover every variable that a translation has added.

@@ -36,10 +36,10 @@ from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.engines.confluence.variables import SECOND, Preimage, Variables
 from conclave.language.data.types import Type
 from conclave.language.network import FIFO
-from conclave.language.rules import FairnessGroup, Timing
-from conclave.language.timeouts.clock import LEADERLESS_TICKS, Clock
+from conclave.language.rules import FairnessGroup, Pace
+from conclave.language.timeouts.clock import LEADERLESS_TICKS
 from conclave.language.timeouts.parameters import SLOW_LINKS
-from conclave.semantics.interpreter.clocked_steps import must_be_received
+from conclave.language.timeouts.timing import Timing
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.kernels.structs import LENGTH_SHIFT
 from conclave.semantics.transitions.system import Condition, IgnoredMessages, Instance, TransitionSystem
@@ -50,7 +50,7 @@ _MAX_LISTED_MESSAGES = 1024
 _Move = tuple[Bdd, Preimage]
 
 
-def only_handlers_see_messages(system: TransitionSystem, clock: Clock) -> bool:
+def only_handlers_see_messages(system: TransitionSystem, clock: Timing) -> bool:
     """Return whether all links are FIFO, without a capacity or faults of single messages, and deliver in time."""
     networks = system.model.networks.values()
     if system.inspected_networks or not all(links.is_open and links.order is FIFO for links in networks):
@@ -58,11 +58,11 @@ def only_handlers_see_messages(system: TransitionSystem, clock: Clock) -> bool:
     rules = (system.rules[instance.rule] for instance in system.instances)
     handlers = (rule for rule in rules if rule.network is not None)
     # With fairness for each node, an ignored message would excuse the node from its other steps.
-    is_timely = all(must_be_received(clock, rule) and rule.per is not FairnessGroup.NODE for rule in handlers)
+    is_timely = all(clock.must_be_received(rule) and rule.per is not FairnessGroup.NODE for rule in handlers)
     return is_timely and bool(links_of(system)) and not any(links.last_sent for links in networks)
 
 
-def find_ignored(system: TransitionSystem, clock: Clock, memory: int, wants_idle: bool) -> Iterator[IgnoredMessages]:
+def find_ignored(system: TransitionSystem, clock: Timing, memory: int, wants_idle: bool) -> Iterator[IgnoredMessages]:
     """Yield the conditions of each link. Raises ``Unsupported``, and ``MemoryError`` for too large BDDs."""
     proof = _Proof(system, clock, memory)
     obsolete = {link: proof.obsolete(link) for link in links_of(system)}
@@ -80,7 +80,7 @@ def find_ignored(system: TransitionSystem, clock: Clock, memory: int, wants_idle
         yield IgnoredMessages(link, as_data(obsolete[link]), idle, stall, tuple(ages))
 
 
-def _can_put_off(system: TransitionSystem, clock: Clock) -> bool:
+def _can_put_off(system: TransitionSystem, clock: Timing) -> bool:
     model = system.model
     is_short = all(links.capacity < LENGTH_SHIFT for links in model.networks.values())
     return is_short and clock.latency == 0 and model.parameters[SLOW_LINKS] in (0, 1)
@@ -89,7 +89,7 @@ def _can_put_off(system: TransitionSystem, clock: Clock) -> bool:
 class _Proof:
     """The steps as BDDs. The message in question has the variables of its link's head, wherever it is."""
 
-    def __init__(self, system: TransitionSystem, clock: Clock, memory: int) -> None:
+    def __init__(self, system: TransitionSystem, clock: Timing, memory: int) -> None:
         self._system = system
         instances = list(_without_deadlines(system, clock))
         self.variables = Variables(system, instances, memory)
@@ -200,7 +200,7 @@ class _Proof:
         return shift.succeeds & is_possible, self.variables.assignment({**shift.scalars, link: bits})
 
 
-def _without_deadlines(system: TransitionSystem, clock: Clock) -> Iterator[Instance]:
+def _without_deadlines(system: TransitionSystem, clock: Timing) -> Iterator[Instance]:
     """Yield the steps as if time could always pass, since its guard reads the whole state.
 
     The ages of messages and the stalls are left out. So is the count for ``leader_within``, which any step may reset:
@@ -215,4 +215,4 @@ def _without_deadlines(system: TransitionSystem, clock: Clock) -> Iterator[Insta
             cell: new for cell, new in instance.own_updates.items() if system.cells[cell].variable not in ignored
         }
         step = replace(instance, updates=updates, raw_updates=None)
-        yield replace(step, guard=system.terms.true, checks=()) if rule.timing is Timing.TICK else step
+        yield replace(step, guard=system.terms.true, checks=()) if rule.timing is Pace.TICK else step

@@ -10,7 +10,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.engines.confluence.commutation import AbstractSystem
 from conclave.engines.confluence.conditions import eager_condition
 from conclave.engines.confluence.stubborn_sets import StubbornSet
-from conclave.language.timeouts.expansion import waits_for_halts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.expr import Expr
@@ -70,7 +70,7 @@ def find_reduction(
             eager |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
 
     stubborn: dict[int, Bdd] = {}
-    processes = [] if waits_for_halts(system.model) else sorted(abstract.local_cells.keys() - {SHARED})
+    processes = [] if timing_of(system.model).waits_for_halts else sorted(abstract.local_cells.keys() - {SHARED})
     with suppress(MemoryError):
         for process in processes:
             yield from pause_once_if_costly()

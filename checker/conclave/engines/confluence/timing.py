@@ -15,9 +15,8 @@ may expire at any time. A variable is also live if it decides whether a step has
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.language.classes.bound_rules import Expiry
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.transitions.system import Instance, TransitionSystem
 
 
@@ -39,4 +38,4 @@ def without_timing(system: TransitionSystem, instance: Instance) -> Instance:
 
 
 def waits_for_others(system: TransitionSystem, instance: Instance) -> bool:
-    return clock_of(system.model) is None and system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
+    return timing_of(system.model).waits_for_others(system.rules[instance.rule])

@@ -17,16 +17,15 @@ from conclave.language.data.types import MapType, Plain
 from conclave.language.faults.partial_sends import unsent
 from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.steps import Step
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.random_loops import chooses_at_random
-from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name
 
@@ -272,9 +271,9 @@ class BlameAnalysis:
         """Describe algorithm steps that every violating loop needs, such as the new ballots of dueling proposers."""
         occurrences: dict[Step, list[int]] = {}
         for step in self._loop:
-            is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
+            is_algorithm = step.rule.timing is not Pace.TICK and not step.is_fault_of_environment
             # Without a step for which it waits, time would stop, and any property could hold.
-            is_urgent = step.rule.timing is Timing.PROMPT or (step.rule.expiry and clock_of(self.trace.model))
+            is_urgent = step.rule.timing is Pace.PROMPT or timing_of(self.trace.model).has_timer(step.rule)
             if is_algorithm and step.rule.network is None and not is_urgent and not chooses_at_random(step.rule):
                 occurrences.setdefault(step.step, []).append(step.number)
 
@@ -393,7 +392,7 @@ class BlameAnalysis:
         run = self.counterfactual.replay_with(Intervention(without=frozenset({crash.number})))
         replayed = {point.number: point.step for point in run or ()}
         later = [step for step in self.trace.steps[crash.number :] if step.actor != party]
-        later = [step for step in later if not time_taken(self.trace.model, step.rule)]
+        later = [step for step in later if not timing_of(self.trace.model).time_taken(step.rule)]
         return run is not None and all(replayed.get(step.number) == step.step for step in later)
 
     def _is_loss_sufficient(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:

@@ -30,9 +30,9 @@ from conclave.language.formulas.formula import (
     is_propositional,
 )
 from conclave.language.properties import ReportHints
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import runs
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import parties
@@ -143,7 +143,7 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace, steps:
 
 def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     """Describe Zeno behavior, if present: a timer runs, but urgent steps keep time from passing."""
-    if any(step.rule.timing is Timing.TICK for step in loop):
+    if any(step.rule.timing is Pace.TICK for step in loop):
         return ""
     trace.model.load(loop[0].before)
     if not runs(trace.model):
@@ -209,7 +209,7 @@ def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], obse
         observer = Observer(observer.model, observer.growing, is_strong=True)
     taken = {observer.fairness_group(step.step) for step in loop}
     # The clock makes a timer expire, not fairness.
-    timers = {rule.name for rule in observer.model.rules if rule.expiry and clock_of(observer.model)}
+    timers = {rule.name for rule in observer.model.rules if timing_of(observer.model).has_timer(rule)}
     names = []
     for loop_step in loop:
         starved = [s for s in observer.enabled(loop_step.before) if observer.fairness_group(s) not in (-1, *taken)]

@@ -19,7 +19,7 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.semantics.interpreter.interpreter import StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import MessageOutcome
@@ -278,7 +278,7 @@ class _InvariantExplainer:
         value = value_at(step.state, cell)
         undo = Intervention(frozen={step.number: (cell,)})
 
-        if step.rule.timing is Timing.TICK:
+        if step.rule.timing is Pace.TICK:
             if value == 0:
                 text = f"{self._resolve_path(cell)[0]} runs out in step {step.number}"
                 yield _CandidateCause(_RANK_TIMEOUT, text, undo)

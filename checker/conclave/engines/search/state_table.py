@@ -17,7 +17,7 @@ from conclave.base.errors import Beyond, Disabled, InternalError
 from conclave.language.data.counters import normal_form
 from conclave.language.data.types import BagType, SetType
 from conclave.language.model import Model, Rule, State
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.semantics.compiler.chosen_elements import chosen_element
 from conclave.semantics.compiler.compile import Compiler
@@ -113,7 +113,7 @@ class StateTable:
         rules = self.model.rules
         live = [(r, *found) for r, rule in enumerate(rules) for found in self._live_steps(rule, state)]
         self._live[state] = [step for _, step, _ in live]
-        is_urgent = any(rules[r].timing is Timing.PROMPT for r, _, _ in live)
+        is_urgent = any(rules[r].timing is Pace.PROMPT for r, _, _ in live)
         if any(must_expire(rules[r]) for r, _, _ in live):
             self.with_timeout.add(len(self.steps))
 
@@ -123,7 +123,7 @@ class StateTable:
             effect = self._with_timing(state, step, untimed)
             if effect.obstacle is Disabled:
                 continue
-            if is_urgent and rules[r].timing is Timing.TICK and effect.obstacle is not Beyond:
+            if is_urgent and rules[r].timing is Pace.TICK and effect.obstacle is not Beyond:
                 continue
             if effect.obstacle not in (None, Beyond):
                 self.failing.add(len(self.steps))

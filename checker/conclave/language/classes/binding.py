@@ -39,15 +39,14 @@ from conclave.language.faults.party_crashes import crash_rules, party_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
-from conclave.language.timeouts.clock import CLOCK
 from conclave.language.timeouts.expansion import (
     LASTING_FAULTS,
     fairness_for_starvation,
-    is_timed,
     timing_variables,
     with_timing,
 )
-from conclave.language.timeouts.parameters import has_durations, leader_limit
+from conclave.language.timeouts.parameters import leader_limit
+from conclave.language.timeouts.timing import TIMING, blank_timing, timing_of
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
 MAX_LEAVES = 100_000
@@ -100,6 +99,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
         attributes.clear()
         init_warnings(model)
         _bind_parameters(model, given, sizes)
+        attributes[TIMING] = blank_timing(model)
         initializers = _bind_variables(model)
         _bind_rules(model, initializers)
         try:
@@ -195,7 +195,7 @@ def _set_variables(model: BoundModel, variables: dict[str, Type], declarations: 
 def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializers) -> None:
     from conclave.language.timeouts.clock_binding import build_clock
 
-    clock = vars(model)[CLOCK] = build_clock(model, rules)
+    clock = vars(model)[TIMING] = build_clock(model, rules)
     variables = dict(model.variables)
     declarations = dict(model.declared_variables)
     for name, hidden in clock.variables.items():
@@ -222,7 +222,7 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules = list(bound_rules(type(model), model.rule_names, model.networks, resolve=model._resolve, model=model))
     rules += crash_rules(model)
     rules += unsent_rules(model)
-    if has_durations(type(model)) and is_timed(model):
+    if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers)
     elif leader_limit(model) is not None:
         raise UsageError("leader_within needs durations: leave out early_timeouts=any, or give leader_within=unlimited")

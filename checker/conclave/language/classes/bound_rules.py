@@ -27,7 +27,7 @@ from conclave.language.diagnostics.source_positions import is_environment_file, 
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
-from conclave.language.rules import DEFAULT_FAIRNESS, FIRST_NODE, Fairness, FairnessGroup, RuleKind, RuleMark, Timing
+from conclave.language.rules import DEFAULT_FAIRNESS, FIRST_NODE, Fairness, FairnessGroup, Pace, RuleKind, RuleMark
 from conclave.language.steps import Argument
 
 MAX_INSTANCES = 1_000_000
@@ -100,7 +100,7 @@ class Rule:
     """For a rule on messages, the processes that receive by this rule; None means all."""
     is_delivery_optional: bool = False
     """Whether the rule receives from a monotonic network, on which delivery is never guaranteed."""
-    timing: Timing = Timing.LATE
+    timing: Pace = Pace.LATE
     may_hang: bool = False
     """Whether the step belongs to the part of a node that can hang."""
     first_node: int | None = None
@@ -204,7 +204,7 @@ def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
     """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
     name = "tick" if "tick" not in taken else "time_passes"
     doc = inspect.getdoc(tick) or ""
-    return Rule(name, RuleKind.RULE, Fairness.STRONG, (), function=tick, doc=doc, timing=Timing.TICK)
+    return Rule(name, RuleKind.RULE, Fairness.STRONG, (), function=tick, doc=doc, timing=Pace.TICK)
 
 
 def _method_rule(
@@ -341,7 +341,7 @@ def _reject_forced_delivery(name: str, mark: RuleMark, network: str | None, pos:
             "leave fair= away, or give duplicates= a number",
             pos,
         )
-    if mark.timing is Timing.PROMPT:
+    if mark.timing is Pace.PROMPT:
         raise ModelMistake(
             f"{name} is prompt, but {network} loses, duplicates and reorders messages without bound: "
             "each may arrive again at any later time",
@@ -366,7 +366,7 @@ def _fairness(
         return stated
 
     fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
-    if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
+    if fairness is Fairness.NONE and mark.timing is Pace.PROMPT:
         return stated
     if per in per_node and actor is None:
         return fairness, FairnessGroup.RULE

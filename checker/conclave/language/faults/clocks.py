@@ -12,10 +12,10 @@ from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
 from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
-from conclave.language.rules import Fairness, RuleKind, RuleMark, Timing, fault, rule, when
+from conclave.language.rules import Fairness, Pace, RuleKind, RuleMark, fault, rule, when
 from conclave.language.timeouts.budget import has_timeouts
-from conclave.language.timeouts.clock import TickLength
 from conclave.language.timeouts.parameters import has_durations
+from conclave.language.timeouts.timing import TickLength
 from conclave.language.timers import count_down, runs
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -24,7 +24,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 def _clock_fault(**parameters: Any) -> Callable[[F], F]:
     """Like ``@fault``, for a step that advances time."""
     domains = {name: as_domain(domain) for name, domain in parameters.items()}
-    mark = RuleMark(RuleKind.FAULT, Fairness.NONE, domains, timing=Timing.TICK)
+    mark = RuleMark(RuleKind.FAULT, Fairness.NONE, domains, timing=Pace.TICK)
     return lambda function: put_mark(function, RULE_MARK, mark)
 
 
@@ -37,7 +37,7 @@ def _pause_budget(model: Clocks) -> int:
     if not model.pauses:  # proofs for every n translate this function, and cannot read the rest
         return 0
 
-    has_race = model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)
+    has_race = model._timers and any(rule.timing is Pace.PROMPT for rule in model.rules)
     has_race = has_race or has_timeouts(type(model))
     if not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
         raise IdleParameter(

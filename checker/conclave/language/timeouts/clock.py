@@ -1,4 +1,4 @@
-"""The clock of a model with durations: its timers, the ages of its messages, and the variables that hold them.
+"""The parts of a ``Clock``: its timers, the ages of its messages, and the variables that hold them.
 
 ``semantics/interpreter/clocked_steps.py`` says how steps change these variables. All their numbers count ticks.
 
@@ -9,19 +9,15 @@ give the same runs, but with a state for each draw, and with many initial states
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property
 from itertools import product
 from typing import Any, NamedTuple
 
 from conclave.language.classes.bound_rules import Rule
-from conclave.language.data.expressions import Expression
 from conclave.language.data.types import Plain, Type
 from conclave.language.steps import Argument
 from conclave.language.timeouts.durations import Duration
-
-CLOCK = "__clock__"
-"""Attribute of a bound model."""
 
 REAL_TIME_RUNS = "_real_time_runs"
 NODE_CLOCK_RUNS = "_node_clock_runs"
@@ -143,36 +139,6 @@ class TimedLinks:
     slow_link: str
 
 
-@dataclass(eq=False)
-class Clock:
-    """``resolution`` is the length of a tick in the author's unit."""
-
-    resolution: int
-    latency: int
-    longest_stall: int
-    leader_within: int | None = None
-    timeouts: dict[str, Timeout] = field(default_factory=dict)
-    timers: dict[tuple[Plain, ...], RuleTimer] = field(default_factory=dict)
-    """By the name of the method, followed by the values of its keys."""
-    links: dict[str, TimedLinks] = field(default_factory=dict)
-    variables: dict[str, HiddenVariable] = field(default_factory=dict)
-
-    def timer_of(self, rule: Rule, arguments: Sequence[Argument]) -> RuleTimer | None:
-        """Return the timer that expires in a step."""
-        timeout = self.timeouts.get(rule.method)
-        return None if timeout is None else self.timers[rule.method, *(arguments[k].value for k in timeout.keys)]
-
-    def stalled_by(self, rule: Rule) -> str | None:
-        """Return the network, if the rule is the fault of a slow link."""
-        return next((network for network, links in self.links.items() if links.slow_link == rule.name), None)
-
-
-def clock_of(model: Any) -> Clock | None:
-    """Return the clock of a bound model; None if it has no durations, or ``early_timeouts=any`` drops them."""
-    clock: Clock | None = vars(model).get(CLOCK)
-    return clock
-
-
 def timer_keys(rule: Rule) -> tuple[int, ...]:
     """Return the places of the parameters that tell the timers of a rule apart."""
     return tuple(k for k, parameter in enumerate(rule.parameters) if not parameter.is_random)
@@ -180,16 +146,3 @@ def timer_keys(rule: Rule) -> tuple[int, ...]:
 
 def indices_of(arguments: Sequence[Any]) -> tuple[int, ...]:
     return tuple(argument.type.index(argument.value) for argument in arguments)
-
-
-class TickLength(Expression):
-    """As a member of a class, it lets rules read the length of a tick."""
-
-    def __init__(self) -> None:
-        super().__init__(lambda _: 1, "1")
-
-    def __get__(self, model: Any, owner: type) -> Any:
-        if model is None:
-            return self
-        clock = clock_of(model)
-        return 1 if clock is None else clock.resolution

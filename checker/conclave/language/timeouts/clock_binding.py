@@ -24,17 +24,16 @@ from conclave.language.timeouts.clock import (
     NODE_CLOCK_RUNS,
     REAL_TIME_RUNS,
     SLOW_LINKS_LEFT,
-    Clock,
     HiddenVariable,
     RuleTimer,
     TimedLinks,
     Timeout,
-    clock_of,
     timer_keys,
 )
 from conclave.language.timeouts.durations import Duration, PossibleDurations, possible_durations
 from conclave.language.timeouts.parameters import LATENCY, LONGEST_STALL, SLOW_LINKS, leader_limit
 from conclave.language.timeouts.resolution import MAX_TICKS, choose_resolution
+from conclave.language.timeouts.timing import Clock, timing_of
 
 _SAMPLED_NUMBERS = 12
 """The values of an ``int`` from which the common factor is guessed. A back-off has reached its cap by then."""
@@ -109,8 +108,7 @@ def _empty_clock(model: Any, rules: Sequence[Rule], durations: dict[str, _Durati
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
     if reads_state and (is_lifted(model) or is_counted(model)):
         # Such a copy has wider types, but its runs must be those of the original.
-        original = clock_of(type(model)(**uncounted(model.parameters)))
-        assert original is not None
+        original = timing_of(type(model)(**uncounted(model.parameters)))
         return Clock(original.resolution, original.latency, original.longest_stall)
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.

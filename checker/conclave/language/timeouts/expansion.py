@@ -12,10 +12,11 @@ from conclave.language.classes.marks import mark_value
 from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Fairness, FairnessGroup, RuleKind, Timing
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT, AnyTiming, has_timeouts
-from conclave.language.timeouts.clock import SLOW_LINKS_LEFT, Clock, Timeout, clock_of
-from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
+from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT
+from conclave.language.timeouts.clock import SLOW_LINKS_LEFT, Timeout
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import Timing, timing_of
 
 DUE = "_timeout_is_due"
 """The variable that says which nodes may still time out together with the one that just has."""
@@ -33,20 +34,10 @@ LASTING_FAULTS = "lasting faults"
 """Name of the size that marks a copy with ``fairness_for_starvation``. As a size, it survives further copies."""
 
 
-def is_timed(model: Any) -> bool:
-    """Return whether the model has timeouts that are no plain rules: they wait for a halt, or for the clock."""
-    return has_timeouts(type(model)) and not isinstance(model.parameters[EARLY_TIMEOUTS], AnyTiming)
-
-
-def waits_for_halts(model: Any) -> bool:
-    """Return whether the model has timeouts without durations, which wait for its other steps."""
-    return is_timed(model) and not has_durations(type(model))
-
-
 def timing_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     """Yield the name, type and initial value of the variable for ties, if the model needs it."""
     nodes = getattr(type(model), "Node", None)
-    if isinstance(nodes, Domain | EnumMeta) and waits_for_halts(model):
+    if isinstance(nodes, Domain | EnumMeta) and timing_of(model).waits_for_halts:
         yield DUE, MapType(model._resolve(as_domain(nodes)), BoolType()), False
 
 
@@ -60,7 +51,7 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
 
     A timeout has to be able to expire before a fault ends, and also if it need not expire.
     """
-    has_clock = clock_of(model) is not None
+    has_clock = timing_of(model).has_durations
     repairs = _repairs_of(type(model))
     if has_clock:  # time waits for the end of a long pause
         repairs -= {"resume", "stop_hanging"}
@@ -76,11 +67,12 @@ def _repairs_of(cls: type) -> set[str]:
 
 def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
     """Yield the rules with the timeouts expanded, and with the steps marked that these wait for."""
-    if not is_timed(model):
+    timing = timing_of(model)
+    if not timing.has_timeouts:
         yield from rules
         return
-    if (clock := clock_of(model)) is not None:
-        yield from _with_clock(model, clock, rules)
+    if timing.has_durations:
+        yield from _with_clock(model, timing, rules)
         return
 
     cls = type(model)
@@ -92,20 +84,20 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
             yield replace(rule, expiry=Expiry.ON_TIME)
             yield from (_with_free_name(other, names) for other in _other_ways(model, rule, mark.is_random))
         else:
-            is_awaited = rule.is_fair and rule.timing is not Timing.TICK and rule.name not in repairs
+            is_awaited = rule.is_fair and rule.timing is not Pace.TICK and rule.name not in repairs
             yield replace(rule, delays_timeouts=is_awaited)
 
 
 def _other_ways(model: Any, rule: Rule, is_random: bool) -> Iterator[Rule]:
     if DUE in model.variables and rule.actor is not None:
         # Temporal properties are about the runs in which faults stop, and that is what chance does to ties.
-        tie = _as_fault(rule) if is_random else replace(rule, timing=Timing.LATE)
+        tie = _as_fault(rule) if is_random else replace(rule, timing=Pace.LATE)
         yield replace(tie, name=rule.name + Expiry.TOGETHER.value, expiry=Expiry.TOGETHER)
     yield from _early(model, rule)
 
 
 def _as_fault(rule: Rule) -> Rule:
-    return replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, per=FairnessGroup.STEP, timing=Timing.LATE)
+    return replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, per=FairnessGroup.STEP, timing=Pace.LATE)
 
 
 def _early(model: Any, rule: Rule) -> Iterator[Rule]:
@@ -117,13 +109,13 @@ def _early(model: Any, rule: Rule) -> Iterator[Rule]:
         yield replace(early, is_bounded=True, counter=EARLY_TIMEOUTS_LEFT)
 
 
-def _with_clock(model: Any, clock: Clock, rules: Sequence[Rule]) -> Iterator[Rule]:
+def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Rule]:
     names = {rule.name for rule in rules}
     for rule in rules:
         if rule.name not in clock.timeouts or not mark_value(type(model), rule.name).is_timeout:
             yield rule
             continue
-        if rule.timing is Timing.PROMPT:
+        if rule.timing is Pace.PROMPT:
             problem = f"{rule.name} is a prompt timeout, in a model whose other timeouts have durations"
             raise ModelMistake(problem, "give it after= in place of prompt=True", rule.position)
 

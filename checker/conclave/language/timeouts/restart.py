@@ -8,8 +8,9 @@ from conclave.language.classes.bound_rules import RuleParameter
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.values import to_plain
 from conclave.language.diagnostics.source_positions import mistake_here
-from conclave.language.timeouts.clock import RESTARTED, clock_of, timer_keys
+from conclave.language.timeouts.clock import RESTARTED, timer_keys
 from conclave.language.timeouts.durations import with_entry
+from conclave.language.timeouts.timing import timing_of
 
 Refusal = Callable[[str, str], ModelMistake]
 """Makes the mistake for a problem and its remedy."""
@@ -24,10 +25,9 @@ def restart_timer(timeout: Callable[..., Any], /, *keys: Any) -> None:
     name, parameters = restarted_timeout(model, getattr(timeout, "__func__", None), len(keys), mistake_here)
     values = [to_plain(parameter.type, key) for parameter, key in zip(parameters, keys, strict=True)]
 
-    clock = clock_of(model)
-    if clock is None:
+    timer = timing_of(model).timers.get((name, *values))
+    if timer is None:  # early_timeouts=any ignores durations
         return
-    timer = clock.timers[name, *values]
     state = model._state
     state[timer.timeout.waited] = with_entry(state[timer.timeout.waited], timer.indices, 0)
     if timer.duration is None:

@@ -24,8 +24,8 @@ from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
 from conclave.language.model import Model
-from conclave.language.rules import Timing
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.rules import Pace
+from conclave.language.timeouts.timing import timing_of
 from conclave.regression.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -140,7 +140,7 @@ class _ExploredVersion:
         """Let each tick pass through a vertex with this observation. That of the state k is k plus their number."""
         graph = self.runs.graph
         system = self.runs.exploration.system
-        ticks = [step.label for step in system.instances if system.rules[step.rule].timing is Timing.TICK]
+        ticks = [step.label for step in system.instances if system.rules[step.rule].timing is Pace.TICK]
         states = np.arange(graph.states)
         plain = self.behavior
         self.behavior = ObservedGraph(
@@ -252,8 +252,8 @@ def _unmatched_runs(old: ObservedGraph, new: ObservedGraph) -> tuple[Sequence[in
 
 
 def resolution_of(model: Model) -> int | None:
-    clock = clock_of(model)
-    return None if clock is None else clock.resolution
+    clock = timing_of(model)
+    return clock.resolution if clock.has_durations else None
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.regression.comparing.correspondence import renamed_rules
 from conclave.regression.comparing.difference import (
     DEFAULT_OBSERVED,
@@ -119,8 +119,8 @@ def changed_durations(old: Model, new: Model) -> Iterator[Figure]:
 
 def _durations(model: Model) -> dict[str, str]:
     """A duration that depends on the state is left to the comparison of runs."""
-    clock = clock_of(model)
-    if clock is None:
+    clock = timing_of(model)
+    if not clock.has_durations:
         return {"the resolution of time": "no durations"}
 
     by_rule: dict[str, list[str]] = {}

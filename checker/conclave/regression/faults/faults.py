@@ -34,8 +34,8 @@ from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.systems.programs.program import SHARED_PARTY
 
@@ -158,8 +158,8 @@ def with_default_timing(cls: type[Model], fault: Fault, given: Collection[str]) 
 
 def in_units_of(model: Model, fault: Fault) -> Fault:
     """A drift of 1 among durations in milliseconds would be harmless, and would make each millisecond a tick."""
-    clock = clock_of(model)
-    if clock is None or fault not in GENERAL or "drift" not in fault.values:
+    clock = timing_of(model)
+    if not clock.has_durations or fault not in GENERAL or "drift" not in fault.values:
         return fault
     return Fault(fault.name, {"drift": clock.resolution})
 
@@ -195,8 +195,7 @@ def why_refused(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str
 
 
 def has_timed_links(model: Model) -> bool:
-    clock = clock_of(model)
-    return clock is not None and bool(clock.links)
+    return bool(timing_of(model).links)
 
 
 def rules_of(model: Model, fault: Fault) -> list[str]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from conclave.checking.questions import default_timing
 from conclave.language.parameter_text import format_title, instantiate
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.regression.faults import faults
 from conclave.regression.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.regression.faults.job import Question
@@ -69,7 +69,7 @@ class FaultPlan:
     @property
     def has_outages(self) -> bool:
         """Whether rows may tell the longest time without a leader."""
-        has_time = self._traits.has_live_runs or clock_of(self.model) is not None
+        has_time = self._traits.has_live_runs or timing_of(self.model).has_durations
         return has_time and self._advisor.leaderless_advice() is not None
 
     @property

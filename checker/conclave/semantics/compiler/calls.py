@@ -17,8 +17,9 @@ from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model
 from conclave.language.tables import NO_KEY, Table, look_up
-from conclave.language.timeouts.clock import RESTARTED, clock_of
+from conclave.language.timeouts.clock import RESTARTED
 from conclave.language.timeouts.restart import restart_timer, restarted_timeout
+from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.compiler import consumers, networks, records
 from conclave.semantics.compiler.context import Context
@@ -191,9 +192,8 @@ def _restart_timer(evaluator: Evaluator, arguments: Sequence[Any], keywords: dic
         place = networks.place_at(evaluator, variable, keys, node)
         evaluator.context.store(place, integer(evaluator.terms.int(number)), node.position)
 
-    clock = clock_of(evaluator.model)
-    if clock is not None:
-        timeout = clock.timeouts[name]
+    timeout = timing_of(evaluator.model).timeouts.get(name)
+    if timeout is not None:
         assign(timeout.waited, 0)
         if timeout.function is not None:
             assign(timeout.kept, RESTARTED)

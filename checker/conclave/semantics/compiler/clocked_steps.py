@@ -15,18 +15,18 @@ from conclave.language.election import lacks_leader
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
     LEADERLESS_TICKS,
     NO_DURATION,
     RESTARTED,
     SLOW_LINKS_LEFT,
-    Clock,
     RuleTimer,
     indices_of,
 )
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import Timing
 from conclave.semantics.compiler.context import Cells, Context
 from conclave.semantics.compiler.environment import is_stalled
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -40,7 +40,6 @@ from conclave.semantics.interpreter.clocked_steps import (
     Link,
     clock_variable,
     is_owed_a_leader,
-    must_be_received,
     restarts_outage,
 )
 from conclave.semantics.traces.starved_timeouts import timeout_runs
@@ -49,7 +48,7 @@ from conclave.semantics.transitions.system import Instance
 
 
 class ClockedSteps:
-    def __init__(self, model: Model, clock: Clock, cells: Cells, evaluator: Callable[[Context], Evaluator]) -> None:
+    def __init__(self, model: Model, clock: Timing, cells: Cells, evaluator: Callable[[Context], Evaluator]) -> None:
         self._model = model
         self._clock = clock
         self._cells = cells
@@ -83,7 +82,7 @@ class ClockedSteps:
     def begin(self, context: Context, rule: Rule, arguments: Sequence[Argument] | None) -> None:
         """Add the guards of the clock. Without ``arguments``, leave out those that depend on them."""
         terms = self._terms
-        if rule.timing is Timing.TICK:
+        if rule.timing is Pace.TICK:
             context.guard(terms.not_(self._has_due_timer(context)))
             for node, waits in self.waiting_clocks(context).items():
                 context.put(self._cell(*clock_variable(node)), terms.number(waits))
@@ -106,7 +105,7 @@ class ClockedSteps:
         if timer is not None and timer.duration is None:
             context.check(terms.truth(self._code(context, timer)), "the duration is invalid", rule.position)
 
-        if rule.network is not None and must_be_received(self._clock, rule):
+        if rule.network is not None and self._clock.must_be_received(rule):
             link = indices_of(arguments[1::-1])
             is_due = terms.and_(passes_guards(context), self._is_due(context, rule.network, link, message))
             self._due.setdefault((rule.network, link), {})[step] = is_due
@@ -116,7 +115,7 @@ class ClockedSteps:
         terms = self._terms
         rule = self._model.rules[step.rule]
         network = self._clock.stalled_by(rule)
-        if rule.timing is not Timing.TICK and network is None:
+        if rule.timing is not Pace.TICK and network is None:
             return step
 
         due = {link: terms.or_(*conditions.values()) for link, conditions in self._due.items()}
@@ -255,7 +254,7 @@ class ClockedSteps:
         """Add what a finished step does to the clock."""
         if context.enabled is self._terms.false:
             return
-        if rule.timing is Timing.TICK:
+        if rule.timing is Pace.TICK:
             self._pass_time(context)
         if (network := self._clock.stalled_by(rule)) is not None:
             stall = self._cell(self._clock.links[network].stall, indices_of(arguments))
@@ -275,7 +274,7 @@ class ClockedSteps:
     def _count_outage(self, context: Context, rule: Rule, limit: int) -> None:
         terms = self._terms
         ticks = self._old(context, LEADERLESS_TICKS, ())
-        if rule.timing is Timing.TICK:
+        if rule.timing is Pace.TICK:
             ticks = terms.ite(terms.le(ticks, terms.int(limit)), terms.add(ticks, terms.int(1)), ticks)
         goes_on = terms.false if restarts_outage(rule) else self.is_owed_a_leader(context)
         context.put(self._cell(LEADERLESS_TICKS, ()), terms.ite(goes_on, ticks, self._zero))

@@ -30,10 +30,9 @@ from conclave.language.diagnostics.warnings import with_own_warnings
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.network import Order
 from conclave.language.properties import Property, Scope, invariants_of, is_checked_if_enabled
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.steps import Argument
-from conclave.language.timeouts.clock import clock_of
-from conclave.language.timeouts.expansion import waits_for_halts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler import partial_sends
 from conclave.semantics.compiler.access_log import ON_COMPILED, AccessLog, CompiledSteps, StepLog
 from conclave.semantics.compiler.candidates import Candidate, all_candidates, link_cells
@@ -180,7 +179,7 @@ class Compiler:
         """The rules that choose from a set with a cell for each element."""
         self._timed: TimedSteps | None = None
         self._clocked = None
-        if (clock := clock_of(model)) is not None:
+        if (clock := timing_of(model)).has_durations:
             from conclave.semantics.compiler.clocked_steps import ClockedSteps
 
             self._clocked = ClockedSteps(model, clock, self.cells, self._evaluator)
@@ -286,7 +285,7 @@ class Compiler:
         meter.waiting = tuple
 
         live = [(c, instance) for c, instance in zip(candidates, instances, strict=True) if instance is not None]
-        if waits_for_halts(self.model):
+        if timing_of(self.model).waits_for_halts:
             live = self._with_timing(live)
         if self._clocked is not None:
             live = [(candidate, self._clocked.with_deadlines(instance)) for candidate, instance in live]
@@ -447,7 +446,7 @@ class Compiler:
             while cursor < len(live) and live[cursor][0].rule == r:
                 candidate, instance = live[cursor]
                 cursor += 1
-                if rule.timing is Timing.TICK:
+                if rule.timing is Pace.TICK:
                     instance = replace(instance, guard=self.terms.and_(instance.guard, time_may_pass))
 
                 # Candidates that differ only in their slot share a block: the message code tells their steps apart.
@@ -558,13 +557,13 @@ class Compiler:
         """Return the condition that no prompt step is enabled, counting steps that fail or that a bound cuts off."""
         rules = self.model.rules
         terms = self.terms
-        prompt = {r for r, rule in enumerate(rules) if rule.timing is Timing.PROMPT}
+        prompt = {r for r, rule in enumerate(rules) if rule.timing is Pace.PROMPT}
         enabled = [part for _, step in live if step.rule in prompt for part in (step.guard, step.error)]
         for candidate, (by_bound, _) in self.horizons.items():
             if candidate.rule in prompt:
                 enabled += by_bound.values()
         if self._timed is not None:
-            enabled.append(self._timed.is_running(lambda rule: rule.timing is Timing.PROMPT))
+            enabled.append(self._timed.is_running(lambda rule: rule.timing is Pace.PROMPT))
         return terms.not_(terms.or_(*enabled))
 
     def initial_condition(self) -> Predicate:

@@ -9,7 +9,8 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled
-from conclave.language.timeouts.clock import NO_DURATION, Clock, RuleTimer
+from conclave.language.timeouts.clock import NO_DURATION, RuleTimer
+from conclave.language.timeouts.timing import Timing
 from conclave.semantics.compiler.access_log import StepLog
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.environment import is_up
@@ -45,7 +46,7 @@ def passes_guards(context: Context) -> Expr:
 class TimerConditions:
     """Each method adds the constants on which its result relies to those of ``step``."""
 
-    def __init__(self, clock: Clock, evaluator: Callable[[Context], Evaluator]) -> None:
+    def __init__(self, clock: Timing, evaluator: Callable[[Context], Evaluator]) -> None:
         self._clock = clock
         self._evaluator = evaluator
         self._answers: dict[tuple[_Question, RuleTimer], _Answer] = {}

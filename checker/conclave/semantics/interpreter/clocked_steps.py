@@ -24,7 +24,7 @@ from conclave.language.election import lacks_leader
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import (
     LEADERLESS_TICKS,
@@ -33,22 +33,16 @@ from conclave.language.timeouts.clock import (
     REAL_TIME_RUNS,
     RESTARTED,
     SLOW_LINKS_LEFT,
-    Clock,
     RuleTimer,
-    clock_of,
     indices_of,
 )
 from conclave.language.timeouts.durations import Duration, entry, parse_duration, with_entry
 from conclave.language.timeouts.parameters import RESOLUTION, SLOW_LINKS
+from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.semantics.interpreter.timed_steps import Attempt, Steps
 
 Link = tuple[int, ...]
 """The indices of a source and a target."""
-
-
-def must_be_received(clock: Clock, rule: Rule) -> bool:
-    """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait at all."""
-    return rule.network in clock.links and rule.kind is RuleKind.RECEIVE and rule.is_fair and rule.timing is Timing.LATE
 
 
 def restarts_outage(rule: Rule) -> bool:
@@ -58,20 +52,9 @@ def restarts_outage(rule: Rule) -> bool:
 
 def is_owed_a_leader(model: Any) -> bool:
     """The predicate under which time without a leader counts. The compiler has its own definition."""
-    clock = clock_of(model)
-    assert clock is not None
+    clock = timing_of(model)
     is_stalled = any(any(row) for links in clock.links.values() for row in plain_value(model, links.stall))
     return not is_stalled and bool(lacks_leader(model))
-
-
-def is_urgent(clock: Clock | None, rule: Rule) -> bool:
-    """Return whether only a limited time can pass while a rule stays enabled."""
-    if rule.timing is Timing.PROMPT:
-        return True
-    if clock is None or rule.kind is RuleKind.FAULT:
-        return False
-    timeout = clock.timeouts.get(rule.method)
-    return must_be_received(clock, rule) if timeout is None else timeout.has_deadline
 
 
 class ClockedSteps:
@@ -85,7 +68,7 @@ class ClockedSteps:
     def __init__(
         self,
         model: Model,
-        clock: Clock,
+        clock: Timing,
         steps: Steps,
         attempt: Attempt,
         attempt_awake: Attempt,
@@ -123,7 +106,7 @@ class ClockedSteps:
 
         if expired is not None and expired.duration is None and before.code(expired) == NO_DURATION:
             return before.duration_error(expired)
-        if rule.timing is Timing.TICK:
+        if rule.timing is Pace.TICK:
             self._pass_time(before, after)
         self._update_link(after, rule, step)
         for timer in self.clock.timers.values():
@@ -131,7 +114,7 @@ class ClockedSteps:
         if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
             after.write(expired.timeout.recent, expired.indices, self.clock.latency + 1)
         if self.clock.leader_within is not None:
-            ticks = min(before.values[LEADERLESS_TICKS] + (rule.timing is Timing.TICK), self.clock.leader_within + 1)
+            ticks = min(before.values[LEADERLESS_TICKS] + (rule.timing is Pace.TICK), self.clock.leader_within + 1)
             after.values[LEADERLESS_TICKS] = ticks if not restarts_outage(rule) and before.is_owed_a_leader else 0
 
         self.model.load(tuple(after.values.values()))
@@ -140,7 +123,7 @@ class ClockedSteps:
 
     def start_of(self, state: State, step: Step) -> State:
         """Return the state in which the method of a step begins. See ``REAL_TIME_RUNS``."""
-        if self._rules[step.rule].timing is not Timing.TICK:
+        if self._rules[step.rule].timing is not Pace.TICK:
             return state
         start = Moment(self, state)
         for node in self.moment(state).waiting_clocks:
@@ -150,7 +133,7 @@ class ClockedSteps:
     def _allows(self, now: "Moment", rule: Rule, step: Step, timer: RuleTimer | None) -> bool:
         if timer is not None and rule.expiry is not None:
             return now.expiry(timer) is rule.expiry
-        if rule.timing is Timing.TICK:
+        if rule.timing is Pace.TICK:
             return not now.due_links and not now.has_due_timer
 
         network = self.clock.stalled_by(rule)
@@ -329,7 +312,7 @@ class Moment:
         """The links with a due message that can be received."""
         due = set()
         for rule in self._model.rules:
-            if rule.network is None or not must_be_received(self._clock, rule):
+            if rule.network is None or not self._clock.must_be_received(rule):
                 continue
             for step in self._steps.steps(self.state, [rule]):
                 target, source, message = step.arguments[:3]

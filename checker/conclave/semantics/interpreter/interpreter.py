@@ -20,10 +20,10 @@ from conclave.language.diagnostics.source_positions import exception_position, i
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter import partial_sends
 from conclave.semantics.interpreter.instrumented import Instrumentation, function_that_failed, instrumentation
 from conclave.semantics.interpreter.timed_steps import TimedSteps
@@ -58,7 +58,7 @@ class Interpreter:
         self.clocked = None
         self._ignores_pauses = False
         self._has_partial_sends = bool(last_sent_variables(model))
-        if (clock := clock_of(model)) is not None:
+        if (clock := timing_of(model)).has_durations:
             from conclave.semantics.interpreter.clocked_steps import ClockedSteps
 
             self.clocked = ClockedSteps(
@@ -107,7 +107,7 @@ class Interpreter:
         """Return the outcome of ``step``, or None if it is disabled. Raise ``KeyError`` for an unknown rule."""
         rule = self._rules[step.rule]
         model = self.model
-        if rule.timing is Timing.TICK and self._has_urgent_step(state):
+        if rule.timing is Pace.TICK and self._has_urgent_step(state):
             return None
         obstacle = self.obstacle(state, step)
         if isinstance(obstacle, Disabled):
@@ -121,7 +121,7 @@ class Interpreter:
         return [step for step in self._live_steps(state) if self.is_enabled(state, step)]
 
     def is_enabled(self, state: State, step: Step) -> bool:
-        if self._rules[step.rule].timing is Timing.TICK and self._has_urgent_step(state):
+        if self._rules[step.rule].timing is Pace.TICK and self._has_urgent_step(state):
             return False
         return type(self.obstacle(state, step)) is not Disabled
 
@@ -133,7 +133,7 @@ class Interpreter:
 
     def _has_urgent_step(self, state: State) -> bool:
         """Return whether a prompt step is enabled, even one that fails, is cut off, or waits as a timeout."""
-        prompt = [rule for rule in self.model.rules if rule.timing is Timing.PROMPT]
+        prompt = [rule for rule in self.model.rules if rule.timing is Pace.PROMPT]
         return any(type(self._untimed_obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
 
     def obstacle(self, state: State, step: Step) -> Exception | None:

@@ -2,8 +2,9 @@
 
 from collections.abc import Sequence
 
-from conclave.language.rules import RuleKind, Timing
-from conclave.language.timeouts.clock import SLOW_LINKS_LEFT, clock_of
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.kernels import structs
@@ -57,14 +58,13 @@ def add_step_past_idle(module: ModuleBuilder, layout: StateLayout) -> None:
 
 def _role(system: TransitionSystem, block: LabelBlock) -> int:
     rule = system.rules[block.rule]
-    clock = clock_of(system.model)
-    assert clock is not None
+    clock = timing_of(system.model)
     links = [link.cell for link in system.ignored]
     if rule in HORIZONS:
         return structs.AT_HORIZON
     if block.queue in links:
         return links.index(block.queue)
-    if rule.timing is Timing.TICK or clock.stalled_by(rule) is not None:
+    if rule.timing is Pace.TICK or clock.stalled_by(rule) is not None:
         return structs.WAITS_FOR_LINKS
     return structs.INDEPENDENT
 

@@ -17,7 +17,7 @@ from conclave.language.properties import (
     temporal_of,
     witnesses_of,
 )
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.election_properties import STABILITY, claims_stability, election_properties
 from conclave.semantics.traces.step_properties import step_properties_of
 
@@ -29,8 +29,7 @@ def state_properties(model: Model) -> list[Property]:
 
 
 def _time_limits(model: Model) -> list[Property]:
-    clock = clock_of(model)
-    if clock is None or clock.leader_within is None:
+    if timing_of(model).leader_within is None:
         return []
     from conclave.specs import operation
 

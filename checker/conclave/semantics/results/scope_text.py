@@ -18,10 +18,10 @@ from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.limits import Limit, describe_bounds
 
 
@@ -118,7 +118,7 @@ def describe_faults(model: Model) -> str:
 def _fault_phrases(model: Model) -> list[str]:
     phrases = [_describe_budget(model.parameters[name], name) for name in _effective_faults(model)]
     if (
-        clock_of(model) is not None
+        timing_of(model).has_durations
         and (drift := _describe_budget(model.parameters.get("drift", 0), "drift")) in phrases
     ):
         phrases[phrases.index(drift)] = drift.replace("tick", "unit")  # those of the durations
@@ -161,7 +161,7 @@ def _effective_faults(model: Model) -> list[str]:
         if name in _OF_PROGRAMS and not getattr(cls, f"__has_{name}__", False):
             continue
         if name == SLOW_LINKS:  # without durations, it is the model's own
-            if (clock := clock_of(model)) is not None and clock.links:
+            if timing_of(model).links:
                 names.append(name)
             continue
         steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
@@ -213,7 +213,7 @@ def belongs_to_environment(rule: Rule) -> bool:
     module = rule.function.__module__
     is_built_in = module.startswith("conclave.") and not module.startswith(("conclave.models.", "conclave.specs."))
     # Some built-in rules of actors and programs stand for the user's handlers and timers.
-    is_for_user_code = rule.kind is not RuleKind.FAULT and (rule.is_node_step or rule.timing is Timing.TICK)
+    is_for_user_code = rule.kind is not RuleKind.FAULT and (rule.is_node_step or rule.timing is Pace.TICK)
     return is_built_in and not is_for_user_code
 
 

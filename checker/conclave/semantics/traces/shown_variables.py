@@ -7,7 +7,7 @@ from typing import NamedTuple
 from conclave.language.data.types import IntType, MapType, Plain, Type
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 
 
 class ShownVariable(NamedTuple):
@@ -30,19 +30,18 @@ class _Time(IntType):
 
 
 def shown_variables(model: Model) -> Iterator[ShownVariable]:
-    clock = clock_of(model)
-    timeouts = {} if clock is None else {timeout.waited: timeout for timeout in clock.timeouts.values()}
+    clock = timing_of(model)
+    timeouts = {timeout.waited: timeout for timeout in clock.timeouts.values()}
     hidden = hidden_names(model)
     for number, (name, typ) in enumerate(model.variables.items()):
         if name not in hidden:
             yield ShownVariable(number, name, name, typ)
-        elif clock is not None and name in timeouts and timeouts[name].has_deadline:
+        elif name in timeouts and timeouts[name].has_deadline:
             yield ShownVariable(number, name, f"waited for {timeouts[name].rule.name}", _as_time(typ, clock.resolution))
 
 
 def hidden_names(model: Model) -> frozenset[str]:
-    clock = clock_of(model)
-    return frozenset(() if clock is None else clock.variables).union(last_sent_variables(model))
+    return frozenset(timing_of(model).variables).union(last_sent_variables(model))
 
 
 def _as_time(typ: Type, resolution: int) -> Type:

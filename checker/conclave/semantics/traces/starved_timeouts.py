@@ -12,8 +12,8 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.formulas.formula import Atom, Formula, always, eventually, step
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import TemporalProperty
-from conclave.language.rules import Fairness, RuleKind, Timing
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.rules import Fairness, RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -39,13 +39,9 @@ def timeout_runs(model: Any) -> bool:
     return is_running
 
 
-def _ends_wait(model: Model, rule: Rule) -> bool:
-    return rule.expiry is not None if clock_of(model) is None else rule.timing is Timing.TICK
-
-
 def none_starves(model: Model) -> Formula:
     """Infinitely often, a timeout expires or its clock ticks, a fault happens, or no timeout runs."""
-    excuses = [rule.name for rule in model.rules if _ends_wait(model, rule) or rule.kind is RuleKind.FAULT]
+    excuses = [rule.name for rule in model.rules if timing_of(model).ends_wait(rule) or rule.kind is RuleKind.FAULT]
     return always(eventually(step(*excuses) | ~Atom("a timeout runs", timeout_runs)))
 
 
@@ -58,7 +54,7 @@ def describe_starvation(trace: Trace | None) -> str:
     if trace is None or trace.loop_start is None:
         return ""
     loop = trace.steps[trace.loop_start :]
-    if not loop or any(_ends_wait(trace.model, taken.rule) or taken.is_fault_of_environment for taken in loop):
+    if not loop or any(timing_of(trace.model).ends_wait(taken.rule) or taken.is_fault_of_environment for taken in loop):
         return ""
     if (clocked := Interpreter(trace.model).clocked) is not None:
         is_waiting = all(clocked.moment(taken.before).waiting_clocks for taken in loop)

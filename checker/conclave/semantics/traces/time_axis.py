@@ -3,18 +3,8 @@
 from functools import cached_property
 from itertools import accumulate
 
-from conclave.language.model import Model, Rule
-from conclave.language.rules import Timing
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.trace import Trace, TraceStep
-
-
-def time_taken(model: Model, rule: Rule) -> int:
-    """Return the real time that passes in a step. A clock that gains a tick takes none."""
-    clock = clock_of(model)
-    if clock is None or rule.timing is not Timing.TICK or rule.name == "gain_tick":
-        return 0
-    return clock.resolution
 
 
 class TimeAxis:
@@ -26,8 +16,8 @@ class TimeAxis:
     """
 
     def __init__(self, trace: Trace) -> None:
-        taken = [time_taken(trace.model, step.rule) for step in trace]
-        self.times = () if clock_of(trace.model) is None else tuple(accumulate(taken, initial=0))
+        taken = [timing_of(trace.model).time_taken(step.rule) for step in trace]
+        self.times = tuple(accumulate(taken, initial=0)) if timing_of(trace.model).has_durations else ()
 
         ticks = [step for step, time in zip(trace, taken, strict=True) if time and not step.is_fault_of_environment]
         self.ticks = frozenset(step.number for step in ticks)

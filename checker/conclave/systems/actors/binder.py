@@ -12,7 +12,7 @@ from conclave.language.data.sizes import INITIAL_SIZE
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.constants import ActorConstants
@@ -59,7 +59,7 @@ class Binder:
             rule = replace(rule, name="on_timeout")
 
         if step_kind is LookupKind.MESSAGE and not rule.is_delivery_optional:
-            rule = replace(rule, timing=Timing.PROMPT)
+            rule = replace(rule, timing=Pace.PROMPT)
         if step_kind >= LookupKind.CUT_START:
             is_bounded = UNLIMITED not in (model.crashes, *model._constants.party_crashes)
             rule = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, is_bounded=is_bounded)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, check_deadlines, interruptible
 from conclave.language.model import State
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
@@ -157,7 +157,7 @@ def _urgent_cycles(exploration: Exploration, may_have_exit: bool) -> Iterator[li
     from conclave.engines.liveness.run_graph import RunGraph
 
     runs = RunGraph(exploration)
-    is_urgent = np.array([rule.timing is Timing.PROMPT for rule in exploration.system.rules])
+    is_urgent = np.array([rule.timing is Pace.PROMPT for rule in exploration.system.rules])
     graph = runs.graph.restricted(is_urgent[runs.labels.rules()][runs.graph.labels])
     sccs = find_sccs(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), np.arange(graph.states))
 
@@ -181,8 +181,8 @@ def _processes_that_stop_time(model: ActorSystem, component: Sequence[State]) ->
     """Return the names of those that take the steps of an SCC; none if nothing waits for time all along."""
     behavior = model._tables.behavior
     interpreter = Interpreter(model)
-    ticks = [rule for rule in model.rules if rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT]
-    urgent = {rule.name: rule for rule in model.rules if rule.timing is Timing.PROMPT}
+    ticks = [rule for rule in model.rules if rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT]
+    urgent = {rule.name: rule for rule in model.rules if rule.timing is Pace.PROMPT}
     numbers = {state: number for number, state in enumerate(component)}
     edges: list[list[_Edge]] = [[] for _ in component]
     waiting: defaultdict[_Timer | None, list[int]] = defaultdict(list)

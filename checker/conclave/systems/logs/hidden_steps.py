@@ -18,7 +18,7 @@ from itertools import chain
 from conclave.language.classes.bound_rules import RuleAction
 from conclave.language.data.types import CounterType, RecordType
 from conclave.language.model import State
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.interpreter import Message, StepOutcome
@@ -67,7 +67,7 @@ class HiddenSteps:
         self.environment = frozenset(k for k, name in enumerate(model.variables) if name in shared)
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
         """The indices in a state of the variables that hidden steps may change."""
-        self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Timing.TICK}
+        self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Pace.TICK}
         self.faults -= {"crash", "restart"}
         """The rules of the environment that leave no line, with repairs and ticks."""
 
@@ -203,7 +203,7 @@ class HiddenSteps:
         taken: list[MatchedStep] = []
         for step in self.matcher.local_steps:
             rule = self.matcher.rules[step.rule]
-            is_repair = rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK
+            is_repair = rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Pace.TICK
             if is_repair and (move := self._take(state, step, self.environment)):
                 taken.append(move)
                 state = move.after

@@ -18,7 +18,7 @@ from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
 from conclave.checking.verdicts.unknown import with_memory_note
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
@@ -53,7 +53,7 @@ class AutoEngine(Engine):
 
 
 def _search(request: Request) -> Run:
-    if not request.is_single or request.is_bounded or clock_of(request.model) is None:
+    if not request.is_single or request.is_bounded or not timing_of(request.model).has_durations:
         return check_with_open_sizes(request, EXPLORER)
     from conclave.checking.beyond.counted_first import CountedFirst
 

@@ -27,7 +27,7 @@ from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
 from conclave.checking.engine import engines
 from conclave.checking.verdicts.unknown import all_unknown, out_of_time
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -68,7 +68,7 @@ class Portfolio:
             is_needless=self._is_search_needless,
             run_scheduler=self._run_scheduler,
         )
-        has_durations = clock_of(request.model) is not None
+        has_durations = timing_of(request.model).has_durations
         self._race = Race(request.selection.names, (), request.deadline.seconds, has_durations)
         self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())

@@ -34,7 +34,7 @@ from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.expansion import is_timed
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import EVERY_N
@@ -62,7 +62,7 @@ class EveryNEngine(Engine):
         return frozenset(_provable(request))
 
     def check(self, request: Request) -> Run:
-        if is_timed(request.model):
+        if timing_of(request.model).has_timeouts:
             return prove_under_any_timing(request, partial(self._prove, request))
         return self._prove(request, request)
 
@@ -264,7 +264,7 @@ def translation_error(model: Model) -> str | None:
 
     try:
         with session():
-            translate_rules(without_timing(model) if is_timed(model) else model)
+            translate_rules(without_timing(model) if timing_of(model).has_timeouts else model)
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None

@@ -20,7 +20,7 @@ from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import NO_MODEL_ERROR, TemporalProperty
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -109,8 +109,8 @@ def reduced_system(exploration: Exploration) -> TransitionSystem | None:
     """Return a system that drops them, if it answers the same request with fewer states."""
     request = exploration.request
     system = exploration.system
-    clock = clock_of(system.model)
-    if clock is None or not has_bdd_library() or not _preserves_all(request, system):
+    clock = timing_of(system.model)
+    if not has_bdd_library() or not _preserves_all(request, system):
         return None
 
     from conclave.engines.bdd.encoding import links_of

@@ -23,7 +23,7 @@ from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
@@ -164,7 +164,7 @@ class ExplorerEngine(Engine):
 
 def _may_drop_messages(request: Request) -> bool:
     """The other options ask about all states, or store them."""
-    has_clock = clock_of(request.model) is not None
+    has_clock = timing_of(request.model).has_durations
     given = {name for name, value in request.options.items() if value}
     return request.may_drop_messages and has_clock and given <= {NO_SYMMETRY.name}
 

@@ -15,7 +15,7 @@ from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.faults.partial_sends import last_sent_variables
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.semantics.requests.request import Request
@@ -100,7 +100,7 @@ class _Turns:
         model = request.model
         properties = request.selection.states
         # The table skips steps by what their methods read, which hidden variables are not.
-        if clock_of(model) is not None or last_sent_variables(model):
+        if timing_of(model).has_durations or last_sent_variables(model):
             return False
         if not may_interpret_first(model, [p.function for p in properties if not p.is_about_steps]):
             return False

@@ -40,8 +40,8 @@ from conclave.language.formulas.final_conditions import excusing_steps, final_co
 from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, avoids_faults, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
-from conclave.language.timeouts.expansion import is_timed
 from conclave.language.timeouts.settling import tying_timeouts
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.starved_timeouts import none_starves
@@ -127,7 +127,7 @@ class TemporalAnalysis:
 
     def _may_starve_timeouts(self) -> bool:
         model = self._exploration.model
-        return is_timed(model) and self._lasting_transitions(none_starves(model)) is not None
+        return timing_of(model).has_timeouts and self._lasting_transitions(none_starves(model)) is not None
 
     def _prove_of_all_runs(self, formula: Formula, is_almost_sure: bool, ends: Int64Array) -> RunGraph | None:
         """Prove an LTL formula that holds on the runs that end. Return the graph in which the others stay, if any."""

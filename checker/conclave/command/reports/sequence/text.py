@@ -23,9 +23,9 @@ from conclave.command.reports.folding import describe_fold
 from conclave.command.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.timeline.diagram import timeline_diagram
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
     describe_loop,
@@ -230,7 +230,7 @@ class _TextDiagram:
         if lane is not None:
             box = self._put_centered(line, lane, self._step_label(step, ended))
         elif self.flow.is_global(step):
-            self._put_across(line, self._step_label(step, ended), bool(time_taken(self.model, step.rule)))
+            self._put_across(line, self._step_label(step, ended), bool(timing_of(self.model).time_taken(step.rule)))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
 

@@ -26,13 +26,13 @@ from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, parties, party_types
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.executed_lines import method_source
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.shown_variables import shown_variables
-from conclave.semantics.traces.time_axis import time_taken
 from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
@@ -230,7 +230,7 @@ class ModelData:
             "doc": "" if Traits.of(self.model).has_timeline else doc_summary(rule.doc),
             "action": rule.action.value,
             "stays": rule.is_delivery_optional,
-            "time": time_taken(self.model, rule),
+            "time": timing_of(self.model).time_taken(rule),
             "beside": [is_checked_if_enabled(rule, scope) for scope in (Scope.QUIESCENT, Scope.STUCK)],
             "source": self._source(rule),
         }

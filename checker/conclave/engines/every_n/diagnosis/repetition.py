@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 
 _RETRY = re.compile(r"time_?out|timed_?out|times_?out|timer|expire|retry|resend|again", re.IGNORECASE)
 
@@ -29,7 +29,7 @@ def explain_repetition(model: Model, names: Sequence[str]) -> str:
 
 def _is_timeout(model: Model, rule: Rule) -> bool:
     """Return whether a rule is a tick, is marked as a timeout, or has a name that suggests one."""
-    if rule.timing is Timing.TICK:
+    if rule.timing is Pace.TICK:
         return True
     is_marked = getattr(mark_value(type(model), rule.name), "is_timeout", False)
     return rule.network is None and bool(is_marked or _RETRY.search(rule.name))

@@ -69,7 +69,7 @@ from conclave.language.data.weighted import Weighted
 from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.timers import tick
 
 _LANGUAGE = Path(language.__file__).parent
@@ -252,7 +252,7 @@ def translate_rules(model: Model, counts_messages: bool = False, detail: Detail 
                 results.append(translate_or_refuse(vocabulary, rule, leaves))
             except ModelMistake as refusal:  # it may be due to a constant that is none, as in a list that stays empty
                 refusals.append(refusal)
-        ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
+        ticks = {rule.name for rule in model.rules if rule.timing is Pace.TICK}
         results = [_with_urgency(step, results, model) if step.name in ticks else step for step in results]
         changed = {name for name in constants if any(_may_change(vocabulary, step, name) for step in results)}
         constants = {name: start for name, start in constants.items() if name not in changed}
@@ -287,7 +287,7 @@ def tick_transition(vocabulary: Vocabulary, rule: Rule) -> GuardedTransition:
 
 def _with_urgency(step: GuardedTransition, steps: Sequence[GuardedTransition], model: Model) -> GuardedTransition:
     """Disable a tick while a prompt step is enabled. Only prompt steps with an exact guard are considered."""
-    urgent = {rule.name for rule in model.rules if rule.timing is Timing.PROMPT and not _is_fifo_delivery(model, rule)}
+    urgent = {rule.name for rule in model.rules if rule.timing is Pace.PROMPT and not _is_fifo_delivery(model, rule)}
     conditions = []
     for guard in (other.narrow_guard for other in steps if other.name in urgent):
         if not any(map(is_havoc, subterms(guard))):

@@ -26,7 +26,7 @@ from conclave.language.data.types import CounterType, Plain
 from conclave.language.model import RuleAction
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
-from conclave.language.rules import Fairness, RuleKind, Timing
+from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.steps import Argument
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
@@ -258,7 +258,7 @@ def _occurring(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
 
 
 def is_tick(rule: Rule) -> bool:
-    return rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT
+    return rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT
 
 
 def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:

@@ -17,8 +17,8 @@ from conclave.language.data.types import FifoLeaf, Type
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model
 from conclave.language.network import Network
-from conclave.language.timeouts.clock import clock_of
 from conclave.language.timeouts.expansion import DUE, due_declaration
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.packing import pack, queue_elements, queue_of, slot_content, unpack
 from conclave.semantics.compiler.symbolic_values import Value
 from conclave.semantics.compiler.typed_values import leaf_expr
@@ -39,8 +39,8 @@ def declaration_of(model: Model, name: str) -> Any:
     """Return the declaration of a variable; None for the counters of a network, which mention no node."""
     if name == DUE:
         return due_declaration(model)
-    clock = clock_of(model)
-    if clock is not None and name in clock.variables:
+    clock = timing_of(model)
+    if name in clock.variables:
         return clock.variables[name].declaration
     return model.declared_variables.get(last_sent_variables(model).get(name, name))
 

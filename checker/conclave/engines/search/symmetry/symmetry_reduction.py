@@ -16,7 +16,7 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
 from conclave.engines.search.memory.memory_search import MemorySearch, start_search
 from conclave.language.data.domains import Domain
-from conclave.language.timeouts.clock import clock_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.transitions.expr import subterms
 
@@ -73,7 +73,7 @@ class SymmetryReduction:
         self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
 
-        self._has_clock = clock_of(native.system.model) is not None
+        self._has_clock = timing_of(native.system.model).has_durations
         self._detect_after = DETECT_AFTER * _USUAL_WORDS // max(native.words, _USUAL_WORDS)
         if self._has_clock:
             self._detect_after //= _EARLY_FACTOR

@@ -14,7 +14,7 @@ from conclave.language.classes.model_state import plain_value
 from conclave.language.data.types import Plain
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import RuleKind, Timing, when
+from conclave.language.rules import Pace, RuleKind, when
 from conclave.language.tables import NumberedType, look_up
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.config import ActorConfig
@@ -204,7 +204,7 @@ class LiveBinder(ProgramBinder):
         return _LINK_CAPACITY
 
     def specialize(self, rule: Rule, model: ActorSystem) -> Rule | None:
-        if rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT:
+        if rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT:
             return replace(rule, function=tick, parameters=(RuleParameter("count", _COUNT, is_random=False),))
 
         special = super().specialize(rule, model)

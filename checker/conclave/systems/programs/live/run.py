@@ -21,7 +21,7 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Rule, State
 from conclave.language.network import FIFO
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.results.refutation import is_in_scope
@@ -59,8 +59,8 @@ class Rules:
         self.initial = next(model.initial_states())
 
         regular = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
-        self.tick = next(rule for rule in regular if rule.timing is Timing.TICK)
-        self.urgent = [rule for rule in regular if rule.timing is Timing.PROMPT]
+        self.tick = next(rule for rule in regular if rule.timing is Pace.TICK)
+        self.urgent = [rule for rule in regular if rule.timing is Pace.PROMPT]
         self.optional = [rule for rule in model.rules if rule is not self.tick and rule not in self.urgent]
         """Faults, and the steps that end them."""
         self.regular = {rule.name for rule in (self.tick, *self.urgent)}

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from random import Random
 
 from conclave.language.model import Rule
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.results.scope_text import has_budget
 from conclave.systems.programs.live.behavior import SEEDS
@@ -226,7 +226,7 @@ class Swarm:
             victims = victims or [*self._last_senders]  # the store that has just granted something
             victim = self._random.choice(victims) if victims else None
             steps.sort(key=lambda step: step.arguments[place].value != victim)
-        if rule.timing is Timing.TICK and self._run.queue.pending():
+        if rule.timing is Pace.TICK and self._run.queue.pending():
             return False  # the interpreter would find that out by executing a pending step, which costs a replay
         return any(map(self._run.take, steps))
 

@@ -17,7 +17,7 @@ from typing import Any
 
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
-from conclave.language.rules import Timing
+from conclave.language.rules import Pace
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.semantics.traces.timeline import Standing
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -126,7 +126,7 @@ def process_of(step: TraceStep) -> int | None:
 
 def ticks_of(step: TraceStep) -> int:
     """Return the ticks of real time that pass in a step. One step of a live run may pass many."""
-    if step.rule.timing is not Timing.TICK and step.rule.name != "delay":
+    if step.rule.timing is not Pace.TICK and step.rule.name != "delay":
         return 0
     if step.rule.name == "gain_tick":
         return 0

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from conclave.base.deadline import check_deadlines
 from conclave.language.model import RuleAction, State
 from conclave.language.properties import Property
-from conclave.language.rules import RuleKind, Timing
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.replayer import Replayer
@@ -110,8 +110,8 @@ class _Rerun:
         """Whether the run violates the invariant anyway, or has ended in an error."""
 
         rules = [rule for rule in trace.model.rules if rule.kind is not RuleKind.FAULT]
-        self._urgent = [rule for rule in rules if rule.timing is Timing.PROMPT]
-        self._ticks = [rule for rule in rules if rule.timing is Timing.TICK]
+        self._urgent = [rule for rule in rules if rule.timing is Pace.PROMPT]
+        self._ticks = [rule for rule in rules if rule.timing is Pace.TICK]
 
     def without(self, fault: Moment) -> State | None:
         """Return the last state of the run without a fault; None unless the invariant holds throughout."""

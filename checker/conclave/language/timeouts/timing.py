@@ -1,0 +1,145 @@
+"""``Timing``: what time means in a bound model. Each model has one, and ``timing_of`` returns it.
+
+There are three kinds: no timing, ``Halts`` and ``Clock``. The base class
+answers each question for a model without timeouts, so a caller asks what it needs to know, and not which kind it has.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
+
+from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.data.expressions import Expression
+from conclave.language.data.types import Plain
+from conclave.language.rules import Pace, RuleKind
+from conclave.language.steps import Argument
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, has_timeouts
+from conclave.language.timeouts.clock import HiddenVariable, RuleTimer, TimedLinks, Timeout
+from conclave.language.timeouts.parameters import has_durations
+
+TIMING = "__timing__"
+"""Attribute of a bound model."""
+
+
+@dataclass(eq=False)
+class Timing:
+    """No step waits: the model has no timeouts, or ``early_timeouts=any`` binds them as plain rules.
+
+    ``resolution`` is the length of a tick in the author's unit. The other numbers count ticks.
+    """
+
+    has_timeouts: ClassVar[bool] = False
+    waits_for_halts: ClassVar[bool] = False
+    has_durations: ClassVar[bool] = False
+
+    resolution: int = 1
+    latency: int = 0
+    longest_stall: int = 0
+    leader_within: int | None = None
+    timeouts: dict[str, Timeout] = field(default_factory=dict)
+    timers: dict[tuple[Plain, ...], RuleTimer] = field(default_factory=dict)
+    """By the name of the method, followed by the values of its keys."""
+    links: dict[str, TimedLinks] = field(default_factory=dict)
+    variables: dict[str, HiddenVariable] = field(default_factory=dict)
+
+    def timer_of(self, rule: Rule, arguments: Sequence[Argument]) -> RuleTimer | None:
+        """Return the timer that expires in a step."""
+        timeout = self.timeouts.get(rule.method)
+        return None if timeout is None else self.timers[rule.method, *(arguments[k].value for k in timeout.keys)]
+
+    def stalled_by(self, rule: Rule) -> str | None:
+        """Return the network, if the rule is the fault of a slow link."""
+        return next((network for network, links in self.links.items() if links.slow_link == rule.name), None)
+
+    def has_timer(self, rule: Rule) -> bool:
+        """Return whether the rule is a timeout that the clock lets expire."""
+        return rule.expiry is not None and rule.method in self.timeouts
+
+    def must_be_received(self, rule: Rule) -> bool:
+        """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait."""
+        is_receipt = rule.network in self.links and rule.kind is RuleKind.RECEIVE
+        return is_receipt and rule.is_fair and rule.timing is Pace.LATE
+
+    def is_urgent(self, rule: Rule) -> bool:
+        """Return whether only a limited time can pass while a rule stays enabled."""
+        if rule.timing is Pace.PROMPT:
+            return True
+        if rule.kind is RuleKind.FAULT:
+            return False
+        timeout = self.timeouts.get(rule.method)
+        return self.must_be_received(rule) if timeout is None else timeout.has_deadline
+
+    def waits_for_others(self, rule: Rule) -> bool:
+        """Return whether the rule is a timeout that expires only at a halt."""
+        return False
+
+    def ends_wait(self, rule: Rule) -> bool:
+        """Return whether a step shows that the running timeouts do not starve."""
+        return rule.expiry is not None
+
+    def time_taken(self, rule: Rule) -> int:
+        """Return the real time that passes in a step, in the author's unit."""
+        return 0
+
+    def is_random_tie(self, rule: Rule) -> bool:
+        """Return whether the rule is a tie of a timeout with ``random=True``."""
+        return False
+
+    def random_timeouts(self, rules: Sequence[Rule]) -> list[str]:
+        """Return the names of the timeouts whose ties are left to chance."""
+        return [*dict.fromkeys(rule.method for rule in rules if self.is_random_tie(rule))]
+
+
+class Halts(Timing):
+    """Timeouts have no durations, and expire when the rest of the model has halted."""
+
+    has_timeouts = True
+    waits_for_halts = True
+
+    def waits_for_others(self, rule: Rule) -> bool:
+        return rule.expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
+
+    def is_random_tie(self, rule: Rule) -> bool:
+        return rule.expiry is Expiry.TOGETHER and rule.kind is RuleKind.FAULT
+
+
+class Clock(Timing):
+    """Timeouts and messages take time, which passes in ticks."""
+
+    has_timeouts = True
+    has_durations = True
+
+    def ends_wait(self, rule: Rule) -> bool:
+        return rule.timing is Pace.TICK
+
+    def time_taken(self, rule: Rule) -> int:
+        # A clock that gains a tick takes none.
+        return self.resolution if rule.timing is Pace.TICK and rule.name != "gain_tick" else 0
+
+    def is_random_tie(self, rule: Rule) -> bool:
+        return rule.is_clocked_tie
+
+
+_NO_TIMING = Timing()
+
+
+def timing_of(model: Any) -> Timing:
+    timing: Timing = vars(model).get(TIMING, _NO_TIMING)
+    return timing
+
+
+def blank_timing(model: Any) -> Timing:
+    """Choose the kind for a model whose parameters are known. ``clock_binding.py`` fills in a clock."""
+    if not has_timeouts(type(model)) or isinstance(model.parameters[EARLY_TIMEOUTS], AnyTiming):
+        return _NO_TIMING
+    return Clock() if has_durations(type(model)) else Halts()
+
+
+class TickLength(Expression):
+    """As a member of a class, it lets rules read the length of a tick."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda _: 1, "1")
+
+    def __get__(self, model: Any, owner: type) -> Any:
+        return self if model is None else timing_of(model).resolution
