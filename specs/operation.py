@@ -48,5 +48,5 @@ def stability(m: Election) -> Formula | LeftOut:
 @in_every_state
 @told_by(lambda m: who_follows_whom(m))
 def leader_within(m: Any) -> bool:
-    """Some live node leads at most leader_within after the start, and after the last leader, fault or tie."""
+    """Some live node leads at most leader_within after the start, and after the last leader or fault."""
     return bool(m._leaderless_ticks * m.__tick__ <= m.leader_within)

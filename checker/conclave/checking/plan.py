@@ -30,10 +30,13 @@ from conclave.checking.asking.log import asking
 from conclave.checking.beyond import revision
 from conclave.checking.questions import asks_about_rivals, further_questions
 from conclave.checking.second_opinion import with_second_opinion
+from conclave.checking.timing.stopped_time import withhold_if_time_stops
+from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import fairness_for_starvation
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.interpreter.subject import Traits
@@ -170,6 +173,21 @@ def _start_walks_with_counters(check: Check, of_states: Run) -> None:
     revision.start_walks_with_counters(check.request, of_states, check.background)
 
 
+def _stopped_time(check: Check) -> Run:
+    return withhold_if_time_stops(check.request, check.result, check.ask)
+
+
+def _limits_outages_with_ties(check: Check) -> bool:
+    model = check.request.model
+    return timing_of(model).leader_within is not None and bool(tying_timeouts(model.rules))
+
+
+def _tied_outages(check: Check) -> Run:
+    from conclave.checking.timing.tied_outages import with_tied_outages
+
+    return with_tied_outages(check.request, check.result, check.ask)
+
+
 def _has_timeouts(check: Check) -> bool:
     return timing_of(check.request.model).has_timeouts
 
@@ -228,6 +246,10 @@ PLAN = (
     Question(
         "beyond the horizon", _has_bounds_to_pass, _beyond_horizon, _start_first_walks, _start_walks_with_counters
     ),
+    # Does a bound stop time before a timer has run out?
+    Question("stopped time", lambda check: has_clock(check.request.model), _stopped_time),
+    # Does the limit on the time without a leader hold in the outages with a tie, too?
+    Question("outages with ties", _limits_outages_with_ties, _tied_outages),
     # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?
     Question("more early timeouts", _has_timeouts, _more_early_timeouts, start_ahead=_start_any_timing),
     # Can a loop keep a timeout from expiring, so that the model lacks what would follow?

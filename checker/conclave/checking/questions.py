@@ -9,12 +9,15 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
-from conclave.language.timeouts.parameters import SLOW_LINKS, has_durations
+from conclave.language.timeouts.clock import PATIENCE
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
@@ -41,9 +44,22 @@ class TimingQuestion:
         return self.engine == SIMULATE
 
 
+def with_default_stall(model: Model) -> Model:
+    """Return the model with a stall that outlasts counted timeouts. Binding knows only the durations."""
+    timing = timing_of(model)
+    if not timing.links or timing.too_long or model.parameters[LONGEST_STALL] != AUTOMATIC:
+        return model
+    if not model.parameters[SLOW_LINKS] and not timing.limits_pauses:
+        return model
+    from conclave.checking.timing.patience import patience_of
+
+    time = patience_of(model).time
+    return model if time == size_overrides(model).get(PATIENCE, 0) else resized(model, {PATIENCE: time})
+
+
 def first_question(model: Model) -> Model:
     """Return the model for a command that has room for one question only. Its title then shows what is covered."""
-    return TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
+    return with_default_stall(TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model)
 
 
 def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQuestion]:

@@ -4,9 +4,11 @@
 ``dispatch`` asks a single question, with larger sizes after each overflow.
 """
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from conclave.base.deadline import GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.background import Background
@@ -16,7 +18,7 @@ from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.plan import follow_plan
-from conclave.checking.questions import asks_about_rivals
+from conclave.checking.questions import asks_about_rivals, with_default_stall
 from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
 from conclave.language.data.sizes import open_sizes
@@ -26,7 +28,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
-from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR
+from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_or
@@ -40,6 +42,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     _validate_options(request, name)
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
+    with suppress(GaveUp), time_limit(request.deadline):  # the first question then says that the time has ended
+        request = call_on_large_stack(partial(_with_stall, request, name))
     with watching_compiler(request.model) as compiled:
         result = call_on_large_stack(partial(follow_plan, request, name, dispatch, run_engine))
 
@@ -113,8 +117,14 @@ def _add_hints(result: Run) -> Run:
     return result
 
 
+def _with_stall(request: Request, engine: str) -> Request:
+    model = request.model if engine == EVERY_N else with_default_stall(request.model)
+    return request if model is request.model else replace(request, model=model)
+
+
 def dispatch(request: Request, name: str) -> Run:
     """Let the subject have an engine answer the request."""
+    request = _with_stall(request, name)
     _ = request.selection  # a model that is refined brings its sizes along
     if not request.finds_sizes:
         return call_engine(request, name)

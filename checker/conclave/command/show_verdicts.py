@@ -15,6 +15,7 @@ from conclave.semantics.results.election_properties import (
 )
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
+from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
@@ -105,6 +106,8 @@ def _folded_line(folded: Collection[Verdict]) -> str:
 def _proof_text(proof: Verdict, verbose: bool) -> str:
     """Return the words after "holds"."""
     text = " with probability 1" if proof.is_almost_sure else ""
+    if proof.excludes_ties:
+        text += f" {WITHOUT_TIES}"
     if proof.reason and (verbose or not proof.is_beside_explorer):
         text += f": {reworded(proof.reason)}"
     if proof.vacuous:

@@ -13,10 +13,11 @@ from conclave.checking.advice.views import (
     view,
 )
 from conclave.checking.shrinking.variants import Variant
-from conclave.checking.timing.link_guards import guard_reads_network
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
+from conclave.language.model import Model, Rule
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
@@ -75,6 +76,11 @@ def assume_strong_fairness(result: Run, verdict: Verdict, trace: Trace) -> Itera
         yield suggestion
 
 
+def _reads_network(model: Model, rule: Rule) -> bool:
+    names = reachable_names(type(model), {rule.method})
+    return bool(names & {"count", "between"} and names & model.networks.keys())
+
+
 def _with_strong_fairness(strong: tuple[str, ...], trace: Trace | None) -> Suggestion | None:
     """Add the rules that the loop of a run starves to those that are ``strong`` already."""
     if trace is None:
@@ -86,7 +92,7 @@ def _with_strong_fairness(strong: tuple[str, ...], trace: Trace | None) -> Sugge
         return None
 
     remedy = f'fair="strong" on {join_with_and(names)} assumes that this never happens'
-    if all(rule.network is None and guard_reads_network(trace.model, rule) for rule in starved):
+    if all(rule.network is None and _reads_network(trace.model, rule) for rule in starved):
         remedy = f"for a timeout, write @timeout in place of its guard on the network. Otherwise, {remedy}"
     return Suggestion(
         f"weak fairness lets the loop starve a step; {remedy}",

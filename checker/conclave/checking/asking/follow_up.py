@@ -4,13 +4,16 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Cause, Deadline, GaveUp, time_limit
 from conclave.base.errors import ModelMistake
+from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
+from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run, Verdict
 
 Ask = Callable[[Request, str], Run]
 """Has the engine of this name answer."""
@@ -35,6 +38,19 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
         has_company=request.has_company,
         may_drop_messages=request.may_drop_messages,
     )
+
+
+def ask_explorer(request: Request, model: Model, name: str, ask: Ask) -> Verdict:
+    """Search all compiled states for one property. A proof depends on the answer, so only the user's limits apply."""
+    question = replace(follow_up(request, model, [name]), budget=Budget(has_many_states=True))
+    try:
+        with time_limit(request.deadline):
+            return ask(question, EXPLORER).verdict(name)
+    except GaveUp as problem:
+        stop = stop_with_remedy(problem.cause, problem)
+    except MemoryError:
+        stop = stop_with_remedy(Cause.MEMORY, "out of memory")
+    return all_unknown(question, EXPLORER, stop).verdict(name)
 
 
 def as_search(request: Request) -> Request:

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from conclave.checking.timing.link_guards import account_for_bounded_links
 from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
 from conclave.semantics.interpreter.subject import Traits
@@ -14,10 +13,7 @@ from conclave.semantics.results.verdict import Run, Verdict
 def with_timing_notes(request: Request, result: Run) -> Run:
     if not Traits.of(result.model).has_editable_rules or not any(verdict.is_proof for verdict in result.verdicts):
         return result
-    return _with_assumptions(request, account_for_bounded_links(request, result))
 
-
-def _with_assumptions(request: Request, result: Run) -> Run:
     model = result.model
     temporal = {prop.name for prop, _ in request.selection.temporal}
     of_all = [*assumed_urgency(model)]

@@ -1,26 +1,31 @@
 """The longest time without a leader in a model with durations: a longest path in the state graph.
 
-The path runs through states that are owed a leader, takes no fault and no tie, and each tick on it counts. The property
-``leader within`` counts the same in a variable, so it holds exactly for this figure and above.
+The path runs through states that are owed a leader and takes no fault, and each tick on it counts. If ties can prolong
+it without end, the figure is about the outages that have none. ``leader within`` holds from this figure on.
 """
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import cached_property
 from itertools import dropwhile
 
 import numpy as np
 
-from conclave.engines.liveness.costs.bounds import Extremum, longest_stretch
-from conclave.engines.liveness.graph.csr import BoolArray, region_of
+from conclave.checking.verdicts.forced_ties import Moves
+from conclave.engines.liveness.costs.bounds import Extremum, dijkstra, longest_stretch
+from conclave.engines.liveness.ctl import exists_until
+from conclave.engines.liveness.graph.csr import BoolArray, Graph, region_of
 from conclave.engines.liveness.graph.lasso import Path, path_along
-from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.scc import find_sccs
+from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.language.formulas.formula import Atom
 from conclave.language.model import Rule
 from conclave.language.rules import Pace, RuleKind
-from conclave.language.timeouts.timing import Timing
-from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader, restarts_outage
+from conclave.language.timeouts.timing import Timing, timing_of
+from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.outage import Failover
@@ -45,11 +50,16 @@ def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
         trace = runs.exploration.trace(int(np.argmax(is_idle)))
         return Failover(None, True, replace(trace, remark="No timer runs, so any time may pass before the next step."))
 
-    longest = _longest_path(runs, is_leaderless)
-    trace = _replayed(runs, longest)
+    outages = _Outages(runs, is_leaderless)
+    excludes_ties = outages.have_endless_ties()
+    longest = outages.longest_without_ties() if excludes_ties else outages.longest()
+    if excludes_ties and longest.value is not None and outages.have_forced_ties(longest.value):
+        return Failover(None, is_exact, has_forced_ties=True)
+
+    trace = _replayed(runs, longest, outages.way_without_ties if excludes_ties else outages.shortest_way)
     counted = _final_ticks(trace)
     if counted == longest.value:
-        return Failover(counted * clock.resolution, is_exact, trace)
+        return Failover(counted * clock.resolution, is_exact, trace, excludes_ties)
     if longest.lasso is not None and counted:
         return Failover(None, True, trace)
     raise ReplayError(f"a run that is to be without a leader for {longest.value} ticks is so for {counted}")
@@ -63,24 +73,114 @@ def _keeps_time(clock: Timing, rule: Rule) -> bool:
     return is_clocked and rule.kind is not RuleKind.FAULT
 
 
-def _longest_path(runs: RunGraph, is_leaderless: BoolArray) -> Extremum:
-    goes_on = runs.labels_of(lambda rule: not restarts_outage(rule) and rule not in HORIZONS)
-    is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)
-    return longest_stretch(runs.graph, ~is_leaderless, goes_on, is_tick, runs.trimmed)
+class _Outages:
+    """The paths without a fault through the states that are owed a leader."""
+
+    def __init__(self, runs: RunGraph, is_leaderless: BoolArray) -> None:
+        self._runs = runs
+        self._graph = graph = runs.graph
+        self._is_leaderless = is_leaderless
+        self._goes_on = runs.labels_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
+        self._is_tie = runs.labels_of(lambda rule: rule.is_clocked_tie)
+        self._is_untied = self._goes_on & ~self._is_tie
+        self._is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)
+        self._part = graph.part(is_leaderless, self._goes_on)
+        self._is_cut_off = is_leaderless & graph.origins(runs.transitions_of(lambda rule: rule is HORIZONS[0]))
+
+    def longest(self) -> Extremum:
+        return longest_stretch(self._graph, ~self._is_leaderless, self._goes_on, self._is_tick, self._runs.trimmed)
+
+    def longest_without_ties(self, counted: BoolArray | None = None) -> Extremum:
+        counted = self._is_tick if counted is None else counted
+        return longest_stretch(self._graph, self._untied.depth < 0, self._is_untied, counted, self._runs.trimmed)
+
+    def have_endless_ties(self) -> bool:
+        """Return whether an outage can repeat a tie, or go on from one until a bound ends it."""
+        part = self._part
+        ties = Moves.of(part).where(part.labeled(self._is_tie))
+        if exists_until(part, self._is_cut_off)[ties.targets].any():
+            return True
+        region = region_of(self._is_leaderless)
+        component = find_sccs(part.offsets, part.targets, region, ties.sources.astype(np.int64)).component
+        return bool((component[ties.sources] == component[ties.targets]).any())
+
+    def have_forced_ties(self, longest: int) -> bool:
+        """Return whether leaving out the ties would leave out outages that are long for another reason."""
+        ends = ~self._is_leaderless | self._is_cut_off
+        must_tie = (self._untied.depth >= 0) & ~exists_until(self._part, ends, labels=self._is_untied)
+        if must_tie[self._graph.initial].any() or self._are_crowded():
+            return True
+        if not must_tie.any():
+            return False
+
+        # Two timers may be about to tie already. That is harmless if the outage can then end as soon as any other.
+        moves = Moves.of(self._part.part(paths_from(self._part, np.flatnonzero(must_tie)).depth >= 0, self._goes_on))
+        order = np.argsort(moves.targets, kind="stable")
+        offsets = np.append(0, np.bincount(moves.targets, minlength=moves.states).cumsum())
+        backward = Graph.from_arrays(offsets, moves.sources[order], moves.labels[order], np.flatnonzero(ends))
+        soonest, *_ = dijkstra(backward, backward.labeled(self._is_tick).astype(np.uint32), np.zeros_like(ends))
+        return bool(((soonest < 0) | (soonest > longest))[must_tie].any())
+
+    def _are_crowded(self) -> bool:
+        """Return whether an outage uses up the instants at which the random timers can expire without a tie."""
+        model = self._runs.exploration.model
+        clock = timing_of(model)
+        random = [timer for timer in clock.timers.values() if timer.timeout.can_tie]
+        widths = [timer.duration.longest - timer.duration.shortest for timer in random if timer.duration]
+        instants = max(min(widths, default=0) // (clock.latency + 1) + 1, 2)
+        if not widths or len({timer.process or timer for timer in random}) <= instants:
+            return False
+        names = clock.random_timeouts(model.rules)
+        expiries = self.longest_without_ties(self._runs.labels_of(lambda rule: rule.method in names)).value
+        return expiries is None or expiries >= instants
+
+    @cached_property
+    def _beginnings(self) -> BoolArray:
+        """The transitions after which the time counts from 0."""
+        graph = self._graph
+        is_fault = self._runs.transitions_of(lambda rule: rule.kind is RuleKind.FAULT and rule not in HORIZONS)
+        return np.asarray(is_fault | np.repeat(~self._is_leaderless, np.diff(graph.offsets)))
+
+    @cached_property
+    def _untied_part(self) -> Graph:
+        return self._part.part(self._is_leaderless, self._is_untied)
+
+    @cached_property
+    def _untied(self) -> PathTree:
+        """The ways from the beginnings of outages, up to the first tie."""
+        begins = np.zeros_like(self._is_leaderless)
+        begins[self._graph.initial] = True
+        begins[self._graph.targets[self._beginnings]] = True
+        part = self._untied_part
+        sources = np.flatnonzero(begins & self._is_leaderless)
+        return breadth_first(part.offsets, part.targets, region_of(self._is_leaderless), sources)
+
+    def shortest_way(self, state: int) -> Path:
+        graph = self._graph
+        is_nearer = np.arange(graph.states) <= state  # the search numbers the states level by level
+        tree = breadth_first(graph.offsets, graph.targets, region_of(is_nearer), graph.initial)
+        return path_along(graph, tree.path(state))
+
+    def way_without_ties(self, state: int) -> Path:
+        """Return a run to a state, whose last outage has no tie."""
+        graph = self._graph
+        outage = path_along(self._untied_part, self._untied.path(state))
+        if outage.initial in graph.initial:
+            return outage
+        beginning = int(np.argmax(self._beginnings & (graph.targets == outage.initial)))
+        before = self.shortest_way(graph.source(beginning))
+        return Path(before.initial, (*before.steps, graph.step(beginning), *outage.steps))
 
 
-def _replayed(runs: RunGraph, longest: Extremum) -> Trace:
-    """Return the path or the lasso, after a shortest run to its first state."""
+def _replayed(runs: RunGraph, longest: Extremum, way_to: Callable[[int], Path]) -> Trace:
+    """Return the path or the lasso, after a run to its first state."""
     lasso = longest.lasso
     if lasso is not None and runs.exploration.is_reduced:
         raise NeedsFullGraph
     outage = longest.path if lasso is None else Path(lasso.initial, lasso.prefix)
     assert outage is not None
 
-    graph = runs.graph
-    is_nearer = np.arange(graph.states) <= outage.initial  # the search numbers the states level by level
-    tree = breadth_first(graph.offsets, graph.targets, region_of(is_nearer), graph.initial)
-    before = path_along(graph, tree.path(outage.initial))
+    before = way_to(outage.initial)
     steps = (*before.steps, *outage.steps)
     if lasso is None:
         return replay(runs.exploration.model, *runs.decode_path(before.initial, steps))
@@ -94,7 +194,7 @@ def _final_ticks(trace: Trace) -> int:
     ticks = 0
     # The step that elects may be followed by the receipt of messages that the search has dropped.
     for step in dropwhile(lambda step: not clocked.moment(step.before).is_owed_a_leader, reversed(trace.steps)):
-        if restarts_outage(step.rule) or not clocked.moment(step.before).is_owed_a_leader:
+        if step.rule.kind is RuleKind.FAULT or not clocked.moment(step.before).is_owed_a_leader:
             break
         ticks += step.rule.timing is Pace.TICK
     return ticks

@@ -14,12 +14,14 @@ from conclave.engines.counterexamples.confirm import (
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Implies, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.language.timeouts.clock import AFTER_TIE, LEADERLESS_TICKS
 from conclave.semantics.interpreter.growth import closes_loop
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.engine_names import REPLAY
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
-from conclave.semantics.traces.random_loops import needs_trap
+from conclave.semantics.traces.random_loops import needs_trap, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace
 
@@ -62,6 +64,11 @@ def _of_states(builder: VerdictBuilder, prop: Property, trace: Trace) -> Verdict
     for length in (len(trace), *earlier):
         with suppress(ReplayError):
             return confirm_violation(builder, prop, replace(trace, steps=trace.steps[:length], loop_start=None))
+    if (
+        prop.name == TIME_LIMIT
+        and dict(zip(trace.model.variables, trace.states[-1], strict=True)).get(LEADERLESS_TICKS) == AFTER_TIE
+    ):
+        raise Undecided("the outage has a tie, and only a search can tell whether the limit applies to it")
     raise NoViolation(f"none violates {prop.name}")
 
 
@@ -79,6 +86,8 @@ def _of_formula(builder: VerdictBuilder, prop: TemporalProperty, formula: Formul
         raise NoViolation("the loop does not return to its first state")
     if needs_trap(prop, trace):
         raise Undecided("the loop has random choices, and only a search can tell whether other outcomes end it")
+    if repeats_ties(trace):
+        raise Undecided("the loop has ties, and only a search can tell whether chance stops them")
     try:
         return temporal.confirm_violation(violated, trace, prop, formula)
     except ReplayError:

@@ -20,7 +20,7 @@ from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
-from conclave.checking.questions import further_questions
+from conclave.checking.questions import further_questions, with_default_stall
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample
@@ -58,6 +58,7 @@ class Replayed:
 
 def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
     """Raise ``UsageError`` if the model does not have the property."""
+    model = with_default_stall(model)
     first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
     further = further_questions(model, is_bounded)
     if first.verdict is not None or not first.followed.obstacle or not further:

@@ -5,6 +5,8 @@
 in the shipped models whose timeouts are guards.
 
 ``without_durations.py`` names what a ✓ assumes of timeouts that lack ``after=``, and ``unordered.py`` what a ✗ owes to
-them. ``urgency.py`` names the steps with ``prompt=True``, and ``link_guards.py`` the bounds that stop time.
-``races.py`` says what timers with durations contribute to a ✗.
+them. ``urgency.py`` names the steps with ``prompt=True``.
+
+With durations, ``patience.py`` finds how long a stall has to last, ``stopped_time.py`` withholds a ✓ if a bound stops
+time, and ``tied_outages.py`` decides what *leader within* says of ties. ``races.py`` says what timers add to a ✗.
 """

@@ -47,14 +47,19 @@ def states_with_forced_ties(runs: RunGraph) -> BoolArray:
     return forced
 
 
-class _Moves(NamedTuple):
+class Moves(NamedTuple):
     states: int
     sources: Int32Array
     targets: UInt32Array
     labels: UInt32Array
 
-    def where(self, mask: BoolArray) -> "_Moves":
-        return _Moves(self.states, self.sources[mask], self.targets[mask], self.labels[mask])
+    @staticmethod
+    def of(graph: Graph) -> "Moves":
+        sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
+        return Moves(graph.states, sources, graph.targets, graph.labels)
+
+    def where(self, mask: BoolArray) -> "Moves":
+        return Moves(self.states, self.sources[mask], self.targets[mask], self.labels[mask])
 
     def origins(self, mask: BoolArray) -> BoolArray:
         """Return the states in which a move of the mask begins."""
@@ -76,8 +81,7 @@ class _Game:
 
     def __init__(self, runs: RunGraph, graph: Graph) -> None:
         model = runs.exploration.model
-        sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
-        moves = _Moves(graph.states, sources, graph.targets, graph.labels)
+        moves = Moves.of(graph)
 
         random = tying_timeouts(model.rules)
         is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)[graph.labels]
@@ -85,7 +89,7 @@ class _Game:
         is_fair = runs.labels_of(lambda rule: rule.is_fair)[graph.labels]
         is_untimed = ~is_tick & ~runs.labels_of(timing_of(model).is_urgent)[graph.labels]
         # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
-        is_awaited = is_fair & ~is_untimed & ~moves.origins(is_tick)[sources]
+        is_awaited = is_fair & ~is_untimed & ~moves.origins(is_tick)[moves.sources]
 
         self._scheduled = moves.where(~is_drawn)
         self._drawn = moves.where(is_drawn | is_awaited)

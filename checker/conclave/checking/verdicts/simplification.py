@@ -30,7 +30,7 @@ from conclave.semantics.results.refutation import holds_at_end
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
+from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
@@ -196,6 +196,8 @@ def _may_shrink(verdict: Verdict) -> bool:
     """Return whether a counterexample has a loop or a fault. A saved run is shown as it was saved."""
     trace = verdict.trace
     if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR) or verdict.engine == REPLAY:
+        return False
+    if repeats_ties(trace):  # a smaller loop may be one that chance ends
         return False
     return trace.loop_start is not None or any(step.is_fault_of_environment for step in trace)
 

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from weakref import WeakKeyDictionary
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
 from conclave.checking.verdicts.unknown import starved
@@ -36,21 +37,24 @@ from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import RunGraph, check_growing
-from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
+from conclave.language.formulas.formula import Atom, Formula, always_eventually, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
+from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
-from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
-from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
+from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
+from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError, replay
-from conclave.semantics.traces.starved_timeouts import none_starves
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, none_starves
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import recovery
+
+_TRAPPED = Atom("chance does not stop the ties")
 
 _STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
 """The result of the search for a starved timeout, which all properties of a graph share."""
@@ -73,11 +77,42 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
 
         verdict = unless_ties_are_endless(runs, verdict)
-    if verdict.outcome is Outcome.HOLDS and prop.function is recovery and timing.has_durations:
+        if verdict.outcome is Outcome.HOLDS and prop is not NO_STARVED_TIMEOUT:
+            verdict = _with_lasting_ties(runs, prop, verdict)
+    # ``timing/tied_outages.py`` needs the figure even if recovery is not checked.
+    has_figure = prop.function is recovery or (prop is NO_STARVED_TIMEOUT and timing.leader_within is not None)
+    if verdict.outcome is Outcome.HOLDS and has_figure and timing.has_durations:
         from conclave.checking.quantitative.failover import longest_failover
 
         verdict = replace(verdict, failover=longest_failover(runs, timing))
     return replace(verdict, seconds=time.perf_counter() - started)
+
+
+def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict) -> Verdict:
+    """Decide a property that holds if ties stop for the runs in which chance does not stop them."""
+    from conclave.checking.verdicts.lasting_ties import states_with_lasting_ties, traps_with_ties
+
+    if not states_with_lasting_ties(runs).any():
+        return verdict
+    model = with_endless_ties(runs.exploration.model)
+    unexcused = prop.formula(model)
+    assert isinstance(unexcused, Formula)
+    formula = resolve_atoms(runs.exploration.model, unexcused)
+    runs.evaluate([*atoms_of(formula).values()])
+    valuation = valuation_of(runs, formula)
+    traps = traps_with_ties(runs, formula, valuation)
+    if not traps.any():
+        return verdict
+
+    valuation = replace(valuation, atoms={**valuation.atoms, _TRAPPED.name: traps})
+    lasso = decide(runs, formula | always_eventually(~_TRAPPED), valuation).lasso
+    if lasso is None:
+        return verdict
+    trace = replay(model, *runs.lasso(lasso))
+    if needs_trap(prop, trace):
+        reason = "chance does not stop the ties in this run, and whether its random choices do is not decided"
+        return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, since="0.10.0")), trace=trace)
+    return confirm_violation(replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused))
 
 
 def _unless_starved(runs: RunGraph, verdict: Verdict) -> Verdict:
@@ -214,9 +249,9 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
     runs.evaluate(atoms)
 
 
-def decide(runs: RunGraph, formula: Formula) -> TemporalResult:
+def decide(runs: RunGraph, formula: Formula, valuation: Valuation | None = None) -> TemporalResult:
     """Decide a formula whose predicates have been evaluated."""
-    valuation = runs.extend_valuation(formula, valuation_of(runs, formula))
+    valuation = runs.extend_valuation(formula, valuation or valuation_of(runs, formula))
     try:
         result = runs.decide(formula, valuation)
         if result.holds and not is_ctl(formula):
@@ -330,6 +365,8 @@ def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, s
         if needs_trap(prop, trace):
             rules = join_with_and(random_rules_in_loop(trace))
             reason += f". Other outcomes of {rules} do not help: after each, a fair scheduler can go on in such loops"
+        if repeats_ties(trace):
+            reason += ". Chance does not stop the ties in this loop: the race returns whichever durations are drawn"
     elif not is_ctl(formula):
         reason = explain_bad_prefix(trace, formula, hints, steps)
     else:

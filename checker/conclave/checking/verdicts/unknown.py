@@ -36,6 +36,8 @@ def ran_out_of_memory(result: Run) -> bool:
 
 
 def stop_with_remedy(cause: Cause, problem: object, alternative: str = "") -> Stop:
+    if cause is Cause.UNSUPPORTED:  # more time would not help, and the message has its own remedy
+        return Stop(cause, str(problem))
     reason = f"{problem}; {remedy_for(cause)}"
     if alternative:
         reason += f", or {alternative}"
@@ -77,8 +79,8 @@ def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
 
 
 def compilation_stop(request: Request, problem: GaveUp) -> Stop:
-    if problem.cause is Cause.UNSUPPORTED:  # more time would not help, and the message has its own remedy
-        return Stop(problem.cause, str(problem))
+    if problem.cause is Cause.UNSUPPORTED:
+        return stop_with_remedy(problem.cause, problem)
     if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
         problem = OutOfTime.after(request.deadline)
     return stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)

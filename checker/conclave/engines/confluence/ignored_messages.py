@@ -40,6 +40,7 @@ from conclave.language.rules import FairnessGroup, Pace
 from conclave.language.timeouts.clock import LEADERLESS_TICKS
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import Timing
+from conclave.semantics.interpreter.clocked_steps import ends_of
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.native.kernels.structs import LENGTH_SHIFT
 from conclave.semantics.transitions.system import Condition, IgnoredMessages, Instance, TransitionSystem
@@ -55,11 +56,23 @@ def only_handlers_see_messages(system: TransitionSystem, clock: Timing) -> bool:
     networks = system.model.networks.values()
     if system.inspected_networks or not all(links.is_open and links.order is FIFO for links in networks):
         return False
+    if system.model.parameters[SLOW_LINKS] and _share_stalls(system):
+        return False
     rules = (system.rules[instance.rule] for instance in system.instances)
     handlers = (rule for rule in rules if rule.network is not None)
     # With fairness for each node, an ignored message would excuse the node from its other steps.
     is_timely = all(clock.must_be_received(rule) and rule.per is not FairnessGroup.NODE for rule in handlers)
     return is_timely and bool(links_of(system)) and not any(links.last_sent for links in networks)
+
+
+def _share_stalls(system: TransitionSystem) -> bool:
+    """Return whether two links have the same ends. An ignored message on one of them could hold up the other."""
+    ends = []
+    for link in links_of(system):
+        network = system.cells[link].variable
+        place = system.places[network][1].index(link)
+        ends.append(ends_of(system.model, network, divmod(place, system.model.networks[network].node.size)))
+    return len({*ends}) < len(ends)
 
 
 def find_ignored(system: TransitionSystem, clock: Timing, memory: int, wants_idle: bool) -> Iterator[IgnoredMessages]:

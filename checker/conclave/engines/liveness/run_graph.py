@@ -264,7 +264,7 @@ class RunGraph:
             predicates.append(replace(compiled, checks=(), error=never))
             predicates.append(Predicate(atom.name, compiled.error, (), never))
 
-        values = self._evaluate(predicates)
+        values = evaluate_predicates(self.exploration, predicates)
         for atom, holds, has_error in zip(missing, values, values, strict=True):  # two at a time from one iterator
             error_state = int(np.argmax(has_error)) if has_error.any() else -1
             self._values[atom] = AtomValues(holds, error_state)
@@ -278,7 +278,7 @@ class RunGraph:
         at_horizon[np.searchsorted(graph.offsets, edges, side="right") - 1] = True
         # A reduced search may leave out the transition that marks such a state.
         wanted = None if system.reduction else at_horizon
-        return find_cut_transitions(system, partial(self._evaluate, wanted=wanted), heads)
+        return find_cut_transitions(system, partial(evaluate_predicates, self.exploration, wanted=wanted), heads)
 
     @property
     def _first_horizon(self) -> int:
@@ -287,24 +287,6 @@ class RunGraph:
         if not system.horizon:
             return system.labels
         return system.rule_start[-1 - len(HORIZONS)]
-
-    def _evaluate(self, predicates: Sequence[Predicate], wanted: BoolArray | None = None) -> Iterator[BoolArray]:
-        """Yield the value of each predicate in all states. It must be false outside the ``wanted`` ones, or unused."""
-        from conclave.engines.search.memory.state_graph import evaluate
-
-        for start in range(0, len(predicates), PREDICATES_PER_PASS):
-            batch = predicates[start : start + PREDICATES_PER_PASS]
-            address = self.exploration.native.predicates_address(batch)
-            masks = evaluate(
-                self.exploration.search.all_in_memory, address, self.exploration.request.threads, wanted=wanted
-            )
-            any_state = int(np.bitwise_or.reduce(masks, initial=0))
-            for bit in range(len(batch)):
-                if any_state >> bit & 1:
-                    byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
-                    yield byte & np.uint8(1 << bit % 8) != 0
-                else:
-                    yield np.zeros(masks.size, np.bool_)
 
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
@@ -382,6 +364,25 @@ class RunGraph:
         states, labels = self._packed_path(lasso.initial, (*lasso.prefix, *lasso.loop))
         prefix_length = len(labels) if lasso.stutters else len(lasso.prefix)
         return self.exploration.decode_lasso(states, labels, prefix_length)
+
+
+def evaluate_predicates(
+    exploration: Exploration, predicates: Sequence[Predicate], wanted: BoolArray | None = None
+) -> Iterator[BoolArray]:
+    """Yield the value of each predicate in all states. It must be false outside the ``wanted`` ones, or unused."""
+    from conclave.engines.search.memory.state_graph import evaluate
+
+    for start in range(0, len(predicates), PREDICATES_PER_PASS):
+        batch = predicates[start : start + PREDICATES_PER_PASS]
+        address = exploration.native.predicates_address(batch)
+        masks = evaluate(exploration.search.all_in_memory, address, exploration.request.threads, wanted=wanted)
+        any_state = int(np.bitwise_or.reduce(masks, initial=0))
+        for bit in range(len(batch)):
+            if any_state >> bit & 1:
+                byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
+                yield byte & np.uint8(1 << bit % 8) != 0
+            else:
+                yield np.zeros(masks.size, np.bool_)
 
 
 def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:

@@ -15,7 +15,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, Pace, RuleKind, RuleMark, fault, rule, when
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timeouts.parameters import has_durations
-from conclave.language.timeouts.timing import TickLength
+from conclave.language.timeouts.timing import TickLength, timing_of
 from conclave.language.timers import count_down, runs
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -58,11 +58,17 @@ def _hang_budget(model: Clocks) -> int:
     return max(model.hangs, 0)
 
 
+def _may_drift(model: Clocks) -> bool:
+    """Under any timing, which ignores the durations, every drift is covered."""
+    is_any_timing = has_durations(type(model)) and not timing_of(model).has_durations
+    return is_any_timing or any(timer.clock is not None for timer in model._timers)
+
+
 def _drift_budget(model: Clocks) -> int:
-    if model.drift and not any(timer.clock is not None for timer in model._timers) and not has_durations(type(model)):
+    if model.drift and not _may_drift(model):
         raise IdleParameter(
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
-            "clock, as Timer(Node, most=3) does"
+            "clock, as Timer(Node, most=3) and @timeout(i=Node, after=3) do"
         )
     return max(model.drift, 0)
 

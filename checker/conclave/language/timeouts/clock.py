@@ -28,6 +28,11 @@ something waits, and whichever it counts down has advanced. So ``tick`` and the 
 SLOW_LINKS_LEFT = "_slow_links_left"
 LEADERLESS_TICKS = "_leaderless_ticks"
 """With ``leader_within``, the time for which a leader has been owed. It stops one tick beyond the limit."""
+AFTER_TIE = -1
+"""As that time: the outage has had a tie, and is not counted."""
+
+PATIENCE = "patience"
+"""Name of the size by which counted timeouts lengthen a default stall; see ``checking/timing/patience.py``."""
 
 NO_DURATION = 0
 """As the code of a duration: it is invalid, or none is kept."""

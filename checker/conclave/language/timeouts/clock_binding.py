@@ -13,15 +13,17 @@ from conclave.base.errors import ModelMistake
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.marks import mark_value
 from conclave.language.data.domains import Bool, Domain, Map, as_domain
-from conclave.language.data.lifted_bounds import is_counted, is_lifted, uncounted
-from conclave.language.data.sizes import INITIAL_SIZE
+from conclave.language.data.lifted_bounds import is_counted, is_lifted
+from conclave.language.data.sizes import INITIAL_SIZE, SIZES, size_overrides
 from conclave.language.data.types import IntType, MapType, Type
 from conclave.language.diagnostics.source_positions import as_mistake
 from conclave.language.network import FIFO, Network
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
+    AFTER_TIE,
     LEADERLESS_TICKS,
     NODE_CLOCK_RUNS,
+    PATIENCE,
     REAL_TIME_RUNS,
     SLOW_LINKS_LEFT,
     HiddenVariable,
@@ -31,22 +33,27 @@ from conclave.language.timeouts.clock import (
     timer_keys,
 )
 from conclave.language.timeouts.durations import Duration, PossibleDurations, possible_durations
+from conclave.language.timeouts.expansion import RESUMPTIONS, active_repairs
 from conclave.language.timeouts.parameters import LATENCY, LONGEST_STALL, SLOW_LINKS, leader_limit
-from conclave.language.timeouts.resolution import MAX_TICKS, choose_resolution
+from conclave.language.timeouts.resolution import choose_resolution
 from conclave.language.timeouts.timing import Clock, timing_of
 
 _SAMPLED_NUMBERS = 12
 """The values of an ``int`` from which the common factor is guessed. A back-off has reached its cap by then."""
 
-_SUSPENSIONS = {"resume": "pauses", "stop_hanging": "hangs"}
-"""The steps that let a node go on, with the parameters of their faults."""
+_GUESSED_TICKS = 1000
+"""The least room for a duration whose values are too many to try."""
+_MAX_TICKS = 1 << 24
+"""Both ends of a duration have to fit into one number, and no search gets through so many ticks."""
+_MAX_LATENCY = 256
+"""In ticks. Each one adds a number for every link to the state, so that compiling more would take minutes."""
 
 _Durations = dict[tuple[Argument, ...], PossibleDurations]
 """For the keys of each timer of a rule."""
 
 
 def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
-    """Raise ``ModelMistake`` for a duration that is invalid, or too fine."""
+    """Raise ``ModelMistake`` for a duration that is invalid."""
     cls = type(model)
     declared = [rule for rule in rules if rule.name in cls.rule_names]
     timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
@@ -54,22 +61,27 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     durations = {rule.name: _durations(model, rule, _SAMPLED_NUMBERS) for rule in timed}
 
     clock = _empty_clock(model, timed, durations)
+    if model.networks and clock.latency > _MAX_LATENCY:
+        clock.too_long = clock.latency
     _add_links(clock, model, {rule.name for rule in rules})
     for rule in timeouts:
         if rule.name in durations:
             _add_timeout(clock, model, rule, durations[rule.name])
         else:
             is_random = mark_value(cls, rule.name).is_random
-            _add_alike(clock, model, Timeout(rule, 1, can_tie=is_random, has_deadline=False), Duration(1, 1))
+            # Its length is unknown, and must not depend on the tick that other timeouts have chosen.
+            timeout = Timeout(rule, 1, can_tie=is_random, can_be_instant=True, has_deadline=False)
+            _add_alike(clock, model, timeout, Duration(0, 1))
 
     # Heartbeats would pile up without end before a node that is paused for any time.
     for rule in declared if clock.links else ():
-        if rule.name in _SUSPENSIONS and rule.actor is None and model.parameters.get(_SUSPENSIONS[rule.name]):
+        if rule.name in RESUMPTIONS & active_repairs(model) and rule.actor is None:
             _add_alike(clock, model, Timeout(rule, clock.longest_stall), Duration(0, clock.longest_stall))
 
     if (limit := leader_limit(model)) is not None:
         clock.leader_within = limit // clock.resolution
-        clock.variables[LEADERLESS_TICKS] = HiddenVariable(IntType(0, clock.leader_within + 1), Bool)
+        least = AFTER_TIE if any(timeout.can_tie for timeout in clock.timeouts.values()) else 0
+        clock.variables[LEADERLESS_TICKS] = HiddenVariable(IntType(least, clock.leader_within + 1), Bool, 0)
 
     one_tick = IntType(0, 1, is_timer=True)
     clock.variables[REAL_TIME_RUNS] = HiddenVariable(one_tick, Bool)
@@ -94,10 +106,15 @@ def _durations(model: Any, rule: Rule, numbers: int) -> _Durations:
     after = mark_value(type(model), rule.name).after
     try:
         return {
-            keys: possible_durations(model, after, [key.value for key in keys], numbers) for keys in _key_choices(rule)
+            keys: possible_durations(model, after, [key.value for key in keys], _process(rule, keys), numbers)
+            for keys in _key_choices(rule)
         }
     except Exception as error:
         raise as_mistake(error, f"the duration of {rule.name}", rule.position) from None
+
+
+def _process(rule: Rule, keys: tuple[Argument, ...]) -> Argument | None:
+    return None if rule.actor is None else keys[timer_keys(rule).index(rule.actor)]
 
 
 def _all(durations: _Durations) -> set[Duration]:
@@ -106,24 +123,21 @@ def _all(durations: _Durations) -> set[Duration]:
 
 def _empty_clock(model: Any, rules: Sequence[Rule], durations: dict[str, _Durations]) -> Clock:
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
+    patience = size_overrides(model).get(PATIENCE, 0)
     if reads_state and (is_lifted(model) or is_counted(model)):
         # Such a copy has wider types, but its runs must be those of the original.
-        original = timing_of(type(model)(**uncounted(model.parameters)))
-        return Clock(original.resolution, original.latency, original.longest_stall)
+        original = timing_of(type(model)(**{**model.parameters, SIZES: {PATIENCE: patience}}))
+        return Clock(original.resolution, original.latency, original.longest_stall, waits=original.waits)
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
-    longest = [max(duration.longest for duration in _all(_durations(model, rule, INITIAL_SIZE))) for rule in rules]
+    longest = {rule.name: max(most for _, most in _all(_durations(model, rule, INITIAL_SIZE))) for rule in rules}
     ends = {end for by_keys in durations.values() for duration in _all(by_keys) for end in duration}
-    slowest = rules[longest.index(max(longest))]
-    timers = (possible.durations for by_keys in durations.values() for possible in by_keys.values())
-    widths = [min(most - least for least, most in timer) for timer in timers]
-    resolution = choose_resolution(model, ends, widths, max(longest), slowest.position)
+    resolution = choose_resolution(model, ends)
 
-    longest += {
-        timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers
-    }.values()
-    stall = model.parameters[LONGEST_STALL] or sum(longest) + resolution
-    return Clock(resolution, model.parameters[LATENCY] // resolution, stall // resolution)
+    longest |= {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
+    stall = model.parameters[LONGEST_STALL] or sum(longest.values()) + patience + resolution
+    waits = {name: time // resolution for name, time in longest.items()}
+    return Clock(resolution, model.parameters[LATENCY] // resolution, stall // resolution, waits=waits)
 
 
 def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations) -> None:
@@ -134,9 +148,14 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations) ->
     known = set(map(in_ticks, _all(durations)))
     reads_state = any(possible.reads_state for possible in durations.values())
     is_guess = not all(possible.is_complete for possible in durations.values()) or (reads_state and is_lifted(model))
+    most = max(longest for _, longest in known)
+    if is_guess:
+        most = min(max(most, _GUESSED_TICKS), _MAX_TICKS)
+    if most > _MAX_TICKS:
+        clock.too_long = most
     timeout = Timeout(
         rule=rule,
-        most=MAX_TICKS if is_guess else max(longest for _, longest in known),
+        most=most,
         function=mark.after if reads_state else None,
         can_tie=mark.is_random and (reads_state or any(most - least > clock.latency for least, most in known)),
         can_be_instant=reads_state or any(0 == least < most for least, most in known),
@@ -157,7 +176,7 @@ def _add_timer(
     clock: Clock, model: Any, timeout: Timeout, keys: tuple[Argument, ...], duration: Duration | None
 ) -> None:
     rule = timeout.rule
-    process = None if rule.actor is None else keys[timeout.keys.index(rule.actor)]
+    process = _process(rule, keys)
     nodes = _nodes(model)
     node = None
     if process is not None and nodes is not None and process.value in nodes:
@@ -199,7 +218,8 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
         if links.is_monotonic:
             continue  # its messages need never arrive
         slow_link = "slow_link" if len(model.networks) == 1 and "slow_link" not in taken else f"slow_link_{name}"
-        timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in range(clock.latency)), f"_{name}_stall", slow_link)
+        ages = range(0 if clock.too_long else clock.latency)
+        timed = TimedLinks(tuple(f"_{name}_older_{k}" for k in ages), f"_{name}_stall", slow_link)
         clock.links[name] = timed
 
         network = model.declared_variables[name]

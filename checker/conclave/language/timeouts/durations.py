@@ -5,6 +5,7 @@ therefore tried on the values of all that it reads. If these are too many, the r
 each duration that a run really meets.
 """
 
+from collections import UserList
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -19,6 +20,8 @@ from conclave.language.data import types
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.read_tracking import Location, TrackedVariables, tracked
 from conclave.language.data.types import Plain, Type
+from conclave.language.params import PerNodeParameter
+from conclave.language.steps import Argument
 
 _MAX_STATES = 2000
 """A function is tried in so many states, which takes about 50 ms. Fewer would more often guess too long a tick."""
@@ -33,6 +36,8 @@ class Duration(NamedTuple):
 
 def parse_duration(value: Any) -> Duration:
     """Read a number or a pair of numbers. Raise ``ModelMistake``, without a position, if it is no duration."""
+    if isinstance(value, UserList):
+        raise ModelMistake("after= has a value for each node, but this timer is no node's", "choose one, as in wait[0]")
     ends: Sequence[Any] = value if isinstance(value, tuple | list) else (value, value)
     if len(ends) != 2 or not all(isinstance(end, Real) and not isinstance(end, bool) for end in ends):
         raise ModelMistake(f"after={value!r} is no duration", "write a number, after=50, or a range, after=(150, 300)")
@@ -58,15 +63,41 @@ class PossibleDurations:
     is_complete: bool = True
 
 
-def possible_durations(model: Any, after: Any, arguments: Sequence[Plain], numbers: int) -> PossibleDurations:
+class _OwnValue(int):
+    """A parameter with a value for each node, as a node's timer reads it: ``wait`` is its own, ``wait[0]`` another."""
+
+    values: Sequence[int]
+
+    def __getitem__(self, node: int) -> int:
+        return self.values[node]
+
+
+def _parameters_of(model: Any, process: Argument | None) -> dict[str, Any]:
+    parameters = dict(model.parameters)
+    for name, declared in model.declared_parameters.items():
+        values = parameters[name]
+        if not isinstance(declared, PerNodeParameter) or type(values[0]) is not int:
+            continue
+        if process is not None and process.value in range(len(values)):
+            parameters[name] = _OwnValue(values[process.value])
+            parameters[name].values = values
+        else:
+            parameters[name] = UserList(values)  # no tuple, since two values would pass for a range
+    return parameters
+
+
+def possible_durations(
+    model: Any, after: Any, arguments: Sequence[Plain], process: Argument | None, numbers: int
+) -> PossibleDurations:
     """Evaluate ``after=`` for one timer. An ``int`` that it reads takes the values below ``numbers``.
 
     An error is raised only if it does not depend on the state: otherwise, no run may ever get there.
     """
+    parameters = _parameters_of(model, process)
     if isinstance(after, tuple | list):
-        return PossibleDurations({parse_duration([evaluate(end, model.parameters) for end in after])})
+        return PossibleDurations({parse_duration([evaluate(end, parameters) for end in after])})
     if not isinstance(after, FunctionType):
-        return PossibleDurations({parse_duration(evaluate(after, model.parameters))})
+        return PossibleDurations({parse_duration(evaluate(after, parameters))})
 
     def compute() -> Duration:
         return parse_duration(after(model, *arguments))

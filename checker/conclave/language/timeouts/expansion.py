@@ -9,7 +9,9 @@ from conclave.base.errors import ModelMistake
 from conclave.language.classes.bound_rules import Expiry, Rule, RuleParameter
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.marks import mark_value
+from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.domains import Domain, Map, as_domain
+from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
@@ -29,7 +31,11 @@ _REPAIRS = {
     "reconnect": ("cuts",),
 }
 """The steps of the environment that end a fault, with its parameters. A fault may last longer than any timeout."""
+RESUMPTIONS = frozenset(("resume", "stop_hanging"))
+"""Those that let a node go on."""
 
+_ENDLESS_TIES = "endless ties"
+"""Name of the size that marks a copy ``with_endless_ties``."""
 LASTING_FAULTS = "lasting faults"
 """Name of the size that marks a copy with ``fairness_for_starvation``. As a size, it survives further copies."""
 
@@ -52,17 +58,28 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
     A timeout has to be able to expire before a fault ends, and also if it need not expire.
     """
     has_clock = timing_of(model).has_durations
-    repairs = _repairs_of(type(model))
+    repairs = active_repairs(model)
     if has_clock:  # time waits for the end of a long pause
-        repairs -= {"resume", "stop_hanging"}
+        repairs -= RESUMPTIONS
 
-    changes = {name: Fairness.NONE for name in repairs if any(map(model.parameters.get, _REPAIRS[name]))}
+    changes = dict.fromkeys(repairs, Fairness.NONE)
     optional = (rule for rule in model.rules if rule.expiry is Expiry.ON_TIME and not rule.is_fair and not has_clock)
     return changes | {rule.name: Fairness.STRONG for rule in optional}
 
 
+def active_repairs(model: Any) -> set[str]:
+    """Return the steps of the environment that end a fault which is turned on."""
+    return {name for name in _repairs_of(type(model)) if any(map(model.parameters.get, _REPAIRS[name]))}
+
+
 def _repairs_of(cls: type) -> set[str]:
     return {name for base in cls.__mro__ if is_environment_class(base) for name in _REPAIRS if name in vars(base)}
+
+
+def with_endless_ties(model: Any) -> Any:
+    """Return a copy with the same states, in which a run with ties can be a counterexample."""
+    dead = [variable.name for variable in model.counting if variable.ignores_dead]
+    return ignoring_dead_counters(resized(model, {_ENDLESS_TIES: 1}), dead)
 
 
 def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
@@ -123,7 +140,7 @@ def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Ru
         fairness = Fairness.WEAK if rule.is_fair else Fairness.NONE
         on_time = replace(rule, expiry=Expiry.ON_TIME, fairness=fairness, per=FairnessGroup.STEP)
         yield on_time
-        for other in (*_clocked_ways(on_time, clock.timeouts[rule.name]), *_early(model, rule)):
+        for other in (*_clocked_ways(model, on_time, clock.timeouts[rule.name]), *_early(model, rule)):
             yield _with_free_name(other, names)
 
     budget = model.parameters[SLOW_LINKS]
@@ -143,13 +160,14 @@ def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Ru
         )
 
 
-def _clocked_ways(on_time: Rule, timeout: Timeout) -> Iterator[Rule]:
+def _clocked_ways(model: Any, on_time: Rule, timeout: Timeout) -> Iterator[Rule]:
     for expiry in (Expiry.TOGETHER, Expiry.AT_ONCE, Expiry.TOGETHER_AT_ONCE):
         if (expiry.is_tie and not timeout.can_tie) or (expiry.is_instant and not timeout.can_be_instant):
             continue
         fairness = Fairness.NONE if expiry.is_instant else on_time.fairness
         name = on_time.name + expiry.value
-        yield replace(on_time, name=name, expiry=expiry, fairness=fairness, is_clocked_tie=expiry.is_tie)
+        is_excused = expiry.is_tie and _ENDLESS_TIES not in size_overrides(model)
+        yield replace(on_time, name=name, expiry=expiry, fairness=fairness, is_clocked_tie=is_excused)
 
 
 def slow_link(model: Any, source: Any, target: Any) -> None:

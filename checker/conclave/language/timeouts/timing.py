@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
+from conclave.base.deadline import Cause, GaveUp
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.data.expressions import Expression
 from conclave.language.data.types import Plain
@@ -19,6 +20,10 @@ from conclave.language.timeouts.parameters import has_durations
 
 TIMING = "__timing__"
 """Attribute of a bound model."""
+
+
+class TooManyTicks(GaveUp):
+    cause = Cause.UNSUPPORTED
 
 
 @dataclass(eq=False)
@@ -41,6 +46,16 @@ class Timing:
     """By the name of the method, followed by the values of its keys."""
     links: dict[str, TimedLinks] = field(default_factory=dict)
     variables: dict[str, HiddenVariable] = field(default_factory=dict)
+    waits: dict[str, int] = field(default_factory=dict)
+    """The longest duration of each timeout with ``after=``, and of each ``Timer``."""
+    too_long: int = 0
+    """A number of ticks that no state can hold. Such a model can be bound, since a proof for every n ignores them."""
+
+    def require_ticks(self) -> None:
+        """Raise ``TooManyTicks`` if no step can be taken for that reason."""
+        if self.too_long:
+            length = f"{self.too_long * self.resolution} takes {self.too_long} ticks of {self.resolution}"
+            raise TooManyTicks(f"{length}, which are too many to search; --engine every-n proves safety without ticks")
 
     def timer_of(self, rule: Rule, arguments: Sequence[Argument]) -> RuleTimer | None:
         """Return the timer that expires in a step."""
@@ -50,6 +65,11 @@ class Timing:
     def stalled_by(self, rule: Rule) -> str | None:
         """Return the network, if the rule is the fault of a slow link."""
         return next((network for network, links in self.links.items() if links.slow_link == rule.name), None)
+
+    @property
+    def limits_pauses(self) -> bool:
+        """Whether nodes may pause or hang, for at most ``longest_stall``. Only those timers belong to no timeout."""
+        return any(timeout.has_deadline and name not in self.waits for name, timeout in self.timeouts.items())
 
     def has_timer(self, rule: Rule) -> bool:
         """Return whether the rule is a timeout that the clock lets expire."""

@@ -5,7 +5,7 @@ the method of a step, ``end`` after it, and ``update`` on the result. Whether a 
 other steps, so ``with_deadlines`` adds that when all are compiled.
 """
 
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, reduce
 from typing import Any
@@ -15,9 +15,10 @@ from conclave.language.election import lacks_leader
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Pace
+from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
+    AFTER_TIE,
     LEADERLESS_TICKS,
     NO_DURATION,
     RESTARTED,
@@ -39,8 +40,9 @@ from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.interpreter.clocked_steps import (
     Link,
     clock_variable,
+    ends_of,
     is_owed_a_leader,
-    restarts_outage,
+    stalls_between,
 )
 from conclave.semantics.traces.starved_timeouts import timeout_runs
 from conclave.semantics.transitions.expr import Expr
@@ -49,6 +51,7 @@ from conclave.semantics.transitions.system import Instance
 
 class ClockedSteps:
     def __init__(self, model: Model, clock: Timing, cells: Cells, evaluator: Callable[[Context], Evaluator]) -> None:
+        clock.require_ticks()
         self._model = model
         self._clock = clock
         self._cells = cells
@@ -119,15 +122,28 @@ class ClockedSteps:
             return step
 
         due = {link: terms.or_(*conditions.values()) for link, conditions in self._due.items()}
+        due_ends = self._due_ends(due)
         if network is None:
-            is_allowed = terms.not_(terms.or_(*due.values()))
+            is_allowed = terms.not_(terms.or_(*due_ends))
         else:
             is_allowed = due.get((network, indices_of(step.arguments)), terms.false)
             if self._model.parameters[SLOW_LINKS] != UNLIMITED:
                 left = self._cells.read(self._cell(SLOW_LINKS_LEFT, ()), set())
-                needed = reduce(terms.add, map(terms.number, due.values()), self._zero)
+                needed = reduce(terms.add, map(terms.number, due_ends), self._zero)
                 is_allowed = terms.and_(is_allowed, terms.le(needed, left))
         return replace(step, guard=terms.and_(step.guard, is_allowed))
+
+    def _due_ends(self, due: Mapping[tuple[str, Link], Expr]) -> list[Expr]:
+        """Return, for each source and target, the condition that time waits for a message between them."""
+        terms = self._terms
+        by_ends: dict[Hashable, list[Expr]] = {}
+        for (network, link), is_due in due.items():
+            ends = ends_of(self._model, network, link)
+            own = self._clock.links[network].stall
+            others = (self._cell(name, place) for name, place in stalls_between(self._model, ends) if name != own)
+            are_flowing = (terms.eq(self._cells.read(cell, set()), self._zero) for cell in others)
+            by_ends.setdefault(ends, []).append(terms.and_(is_due, *are_flowing))
+        return [terms.or_(*conditions) for conditions in by_ends.values()]
 
     def _code(self, context: Context, timer: RuleTimer) -> Expr:
         kept = self._old(context, timer.timeout.kept, timer.indices)
@@ -210,7 +226,7 @@ class ClockedSteps:
                 pairs = zip(self._all_old(context, links.older[-1]), self._in_transit(context, network), strict=True)
                 waits[None] += (terms.not_(terms.eq(oldest, present)) for oldest, present in pairs)
         if self._clock.leader_within is not None:
-            is_in_time = terms.le(self._old(context, LEADERLESS_TICKS, ()), terms.int(self._clock.leader_within))
+            is_in_time = terms.between(0, self._old(context, LEADERLESS_TICKS, ()), self._clock.leader_within)
             waits[None].append(terms.and_(is_in_time, self.is_owed_a_leader(context)))
         return {node: terms.or_(*conditions) for node, conditions in waits.items()}
 
@@ -275,8 +291,10 @@ class ClockedSteps:
         terms = self._terms
         ticks = self._old(context, LEADERLESS_TICKS, ())
         if rule.timing is Pace.TICK:
-            ticks = terms.ite(terms.le(ticks, terms.int(limit)), terms.add(ticks, terms.int(1)), ticks)
-        goes_on = terms.false if restarts_outage(rule) else self.is_owed_a_leader(context)
+            ticks = terms.ite(terms.between(0, ticks, limit), terms.add(ticks, terms.int(1)), ticks)
+        if rule.is_clocked_tie:
+            ticks = terms.int(AFTER_TIE)
+        goes_on = terms.false if rule.kind is RuleKind.FAULT else self.is_owed_a_leader(context)
         context.put(self._cell(LEADERLESS_TICKS, ()), terms.ite(goes_on, ticks, self._zero))
 
     def _pass_time(self, context: Context) -> None:

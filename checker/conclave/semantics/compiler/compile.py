@@ -530,7 +530,7 @@ class Compiler:
 
     def _cut_off_steps(self) -> tuple[tuple[CutOffStep, ...], tuple[Limit, ...]]:
         steps: list[CutOffStep] = []
-        bounds: dict[Limit, None] = {}
+        bounds: dict[Limit, set[str]] = {}
         for candidate, (by_bound, code) in self.horizons.items():
             untimed = None
             if self._timed is not None:
@@ -538,11 +538,12 @@ class Compiler:
                 is_allowed = self._timed.allows(candidate.rule, candidate.arguments)
                 by_bound = {bound: self.terms.and_(condition, is_allowed) for bound, condition in by_bound.items()}
             exceeded = {bound: condition for bound, condition in by_bound.items() if condition is not self.terms.false}
-            bounds |= dict.fromkeys(exceeded)
+            for bound in exceeded:
+                bounds.setdefault(bound, set()).add(self.model.rules[candidate.rule].name)
             if exceeded:
                 condition = self.terms.or_(*exceeded.values())
                 steps.append(CutOffStep(self.block(0, candidate), condition, code, untimed))
-        return tuple(steps), tuple(bounds)
+        return tuple(steps), tuple(replace(bound, cuts=frozenset(rules)) for bound, rules in bounds.items())
 
     def _horizon_guards(self, beyond: Sequence[CutOffStep]) -> tuple[Expr, Expr]:
         """Return two conditions: a bound cuts off a step that must happen, and bounds cut off only faults."""

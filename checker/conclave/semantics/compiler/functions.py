@@ -52,7 +52,7 @@ from conclave.semantics.compiler.typed_values import from_plain, integer, truth,
 from conclave.semantics.frontend.core import Builtin
 from conclave.semantics.results.last_tick import kind_of_bounds_in
 from conclave.semantics.results.limits import Limit
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, cells_in
 
 
 def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
@@ -70,7 +70,10 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     if IGNORES_BOUNDS not in vars(model) and not is_lifted(model):
         text = node.arguments[0].at.simplified_text(shown)
         kind = kind_of_bounds_in(evaluator.call_stack[-1].function.source.function)
-        evaluator.context.bound(condition.leaf, Limit(kind, text))
+        cells = evaluator.context.cells
+        read = (cells.cells[number].variable for number in cells_in([condition.leaf]) if number >= 0)
+        is_on_link = not cells.inspected_networks.isdisjoint(read)
+        evaluator.context.bound(condition.leaf, Limit(kind, text, is_on_link=is_on_link))
     return NONE
 
 

@@ -27,6 +27,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import (
+    AFTER_TIE,
     LEADERLESS_TICKS,
     NO_DURATION,
     NODE_CLOCK_RUNS,
@@ -39,15 +40,24 @@ from conclave.language.timeouts.clock import (
 from conclave.language.timeouts.durations import Duration, entry, parse_duration, with_entry
 from conclave.language.timeouts.parameters import RESOLUTION, SLOW_LINKS
 from conclave.language.timeouts.timing import Timing, timing_of
+from conclave.semantics.interpreter.parties import is_party_of
 from conclave.semantics.interpreter.timed_steps import Attempt, Steps
 
 Link = tuple[int, ...]
 """The indices of a source and a target."""
 
 
-def restarts_outage(rule: Rule) -> bool:
-    """Return whether the time without a leader counts anew after a step."""
-    return rule.kind is RuleKind.FAULT or rule.is_clocked_tie
+def ends_of(model: Model, network: str, link: Link) -> tuple[Plain, ...]:
+    """Return the source and the target. Their indices differ between networks."""
+    return tuple(model.networks[network].node.at(index) for index in link)
+
+
+def stalls_between(model: Model, ends: tuple[Plain, ...]) -> Iterator[tuple[str, Link]]:
+    """Yield where each network keeps its stall from one process to another. Any of them holds up all networks."""
+    for network, links in timing_of(model).links.items():
+        processes = model.networks[network].node
+        if all(is_party_of(processes, end) for end in ends):
+            yield links.stall, tuple(map(processes.index, ends))
 
 
 def is_owed_a_leader(model: Any) -> bool:
@@ -74,6 +84,7 @@ class ClockedSteps:
         attempt_awake: Attempt,
         evaluate: Callable[[Callable[[Any], Any], State], Any],
     ) -> None:
+        clock.require_ticks()
         self.model = model
         self.clock = clock
         self.steps = steps
@@ -114,8 +125,7 @@ class ClockedSteps:
         if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
             after.write(expired.timeout.recent, expired.indices, self.clock.latency + 1)
         if self.clock.leader_within is not None:
-            ticks = min(before.values[LEADERLESS_TICKS] + (rule.timing is Pace.TICK), self.clock.leader_within + 1)
-            after.values[LEADERLESS_TICKS] = ticks if not restarts_outage(rule) and before.is_owed_a_leader else 0
+            after.values[LEADERLESS_TICKS] = _count_outage(before, rule, self.clock.leader_within)
 
         self.model.load(tuple(after.values.values()))
         sent_messages(self.model)[:] = sent
@@ -134,12 +144,12 @@ class ClockedSteps:
         if timer is not None and rule.expiry is not None:
             return now.expiry(timer) is rule.expiry
         if rule.timing is Pace.TICK:
-            return not now.due_links and not now.has_due_timer
+            return not now.due_ends and not now.has_due_timer
 
         network = self.clock.stalled_by(rule)
         if network is None:
             return True
-        if self.model.parameters[SLOW_LINKS] != UNLIMITED and not now.values[SLOW_LINKS_LEFT] >= len(now.due_links):
+        if self.model.parameters[SLOW_LINKS] != UNLIMITED and not now.values[SLOW_LINKS_LEFT] >= len(now.due_ends):
             return False
         return (network, indices_of(step.arguments)) in now.due_links and not now.has_due_timer
 
@@ -201,6 +211,15 @@ class ClockedSteps:
             started_with = before.code(timer)
             is_current = started_with == after.fresh_code(timer)
             after.write(timeout.kept, timer.indices, NO_DURATION if is_current else started_with)
+
+
+def _count_outage(before: "Moment", rule: Rule, limit: int) -> int:
+    ticks: int = before.values[LEADERLESS_TICKS]
+    if rule.kind is RuleKind.FAULT or not before.is_owed_a_leader:
+        return 0
+    if rule.is_clocked_tie or ticks == AFTER_TIE:
+        return AFTER_TIE
+    return min(ticks + (rule.timing is Pace.TICK), limit + 1)
 
 
 def clock_variable(node: int | None) -> tuple[str, tuple[int, ...]]:
@@ -322,6 +341,12 @@ class Moment:
                     due.add((rule.network, link))
         return due
 
+    @cached_property
+    def due_ends(self) -> set[tuple[Plain, ...]]:
+        """The ends of those links for which time waits, since no other network stalls between them."""
+        due = (ends_of(self._model, network, link) for network, link in self.due_links)
+        return {ends for ends in due if not any(self.read(*stall) for stall in stalls_between(self._model, ends))}
+
     def _is_due(self, network: str, link: Link, message: Plain) -> bool:
         links = self._clock.links[network]
         if self.read(links.stall, link):
@@ -350,7 +375,7 @@ class Moment:
         if any(self.countdowns()) or any(self.values[oldest] != self.in_transit(name) for name, oldest in aging):
             clocks.add(None)
         limit = self._clock.leader_within
-        if limit is not None and self.values[LEADERLESS_TICKS] <= limit and self.is_owed_a_leader:
+        if limit is not None and 0 <= self.values[LEADERLESS_TICKS] <= limit and self.is_owed_a_leader:
             clocks.add(None)
         return clocks
 

@@ -19,6 +19,7 @@ class AssumptionKind(Enum):
     EARLY_TIMEOUTS = "timing"
     """At most ``covered`` timeouts expire early, or else finitely many."""
     TIES_STOP = "ties stop"
+    UNTIED_OUTAGES = "untied outages"
     LATENCY = "latency"
     """Messages take at most ``covered``, in the unit of the model's durations."""
     SLOW_LINKS = "slow links"

@@ -1,7 +1,7 @@
 """What a verdict leaves out. ``semantics/results/covering.py`` decides whether it is an answer nevertheless."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 
 
@@ -28,11 +28,15 @@ class Limit:
 
     text: for a bound its condition, "term[i] < 2"; otherwise the runs that remain, "runs without a model error".
     is_of_engine: whether only the engine has this bound, so that the model has runs beyond it.
+    cuts: the rules that a bound may cut off; empty if that is not known.
+    is_on_link: whether its condition reads what is in transit.
     """
 
     kind: LimitKind
     text: str
     is_of_engine: bool = False
+    cuts: frozenset[str] = field(default=frozenset(), compare=False)
+    is_on_link: bool = field(default=False, compare=False)
 
     @property
     def is_horizon(self) -> bool:

@@ -11,6 +11,8 @@ from conclave.semantics.traces.trace import Trace
 
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""
+TIME_LIMIT = "leader within"
+WITHOUT_TIES = "in outages without a tie"
 
 
 @dataclass(frozen=True)
@@ -68,21 +70,28 @@ class Failover:
     time: None if it is unbounded.
     is_exact: False if runs beyond the horizon may take longer.
     trace: a run that attains it.
+    excludes_ties: ties can prolong an outage without end, so the time is about the outages that have none.
+    has_forced_ties: they can, and there is no such time, since an outage cannot avoid them.
     """
 
     time: int | None
     is_exact: bool = True
     trace: Trace | None = field(default=None, repr=False, compare=False)
+    excludes_ties: bool = False
+    has_forced_ties: bool = False
 
     def __str__(self) -> str:
+        if self.has_forced_ties:
+            return "not bounded, since an outage cannot avoid ties"
         if self.time is None:
             return "unbounded"
-        return str(self.time) if self.is_exact else f"at least {self.time}"
+        text = str(self.time) if self.is_exact else f"at least {self.time}"
+        return f"{text} {WITHOUT_TIES}" if self.excludes_ties else text
 
     @property
     def note(self) -> str:
-        text = "the time without a leader counts from the start, or from the last leader, fault or tie"
+        text = "the time without a leader counts from the start, or from the last leader or fault"
         return text if self.trace is None or self.time is None else f"{text}; --all shows the run"
 
     def as_dict(self) -> dict[str, Any]:
-        return {"time": self.time, "exact": self.is_exact}
+        return {"time": self.time, "exact": self.is_exact} | ({"without_ties": True} if self.excludes_ties else {})

@@ -151,6 +151,10 @@ class Verdict:
     """Whether a second proof covers the runs beyond the horizon."""
     weaker: tuple[WeakerAnswer, ...] = ()
     """If time or memory ran out, the strongest answers with fewer nodes or faults."""
+    outrun: tuple[tuple[str, str], ...] | None = None
+    """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
+    excludes_ties: bool = False
+    """Whether a proof of *leader within* is only about the outages without a tie."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -234,6 +238,7 @@ class Verdict:
             overflow=None,
             assumptions=(),
             failover=None,
+            excludes_ties=False,
             is_proved_beyond=False,
         )
         if keeps_trace:

@@ -3,6 +3,7 @@
 from conclave.language.formulas.formula import Formula, always_eventually, step
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.traces.trace import Trace
 
 
@@ -16,6 +17,14 @@ def random_rules_in_loop(trace: Trace | None) -> list[str]:
         return []
     loop = trace.steps[trace.loop_start :]
     return list(dict.fromkeys(taken.rule.name for taken in loop if chooses_at_random(taken.rule)))
+
+
+def repeats_ties(trace: Trace) -> bool:
+    """Return whether the loop has a tie of random durations. Only a search shows whether chance stops these."""
+    loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
+    return any(
+        timing_of(trace.model).has_timer(step.rule) and step.rule.expiry and step.rule.expiry.is_tie for step in loop
+    )
 
 
 def needs_trap(prop: TemporalProperty, trace: Trace) -> bool:

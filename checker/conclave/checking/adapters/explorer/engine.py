@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import Engine
+from conclave.checking.timing.stopped_time import may_outrun_timers
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
@@ -223,6 +224,9 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     elif exploration.is_complete and is_compiled:
         result = replace(result, unreached=audit_search(exploration))
 
+    outrun = _outrun_timers(exploration, result) if tabled is None else None
+    result = _noting_outrun(result, outrun)
+
     # The caller falls back on this result if the time ends during the analysis of the graph.
     if exploration.is_complete:
         stands = is_compiled
@@ -237,11 +241,23 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
 
         get_chances = _probability_query(request) if chances else None
-        result = analyze_graph(exploration, result, bounds, get_chances)
+        result = _noting_outrun(analyze_graph(exploration, result, bounds, get_chances), outrun)
 
     if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
         result = _with_starvation(exploration, result)
     return mark_if_trivial(exploration, result)
+
+
+def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, str], ...] | None:
+    if exploration.persistent is not None or not may_outrun_timers(exploration.request, result.verdicts[0]):
+        return None
+    from conclave.checking.timing.outrun_timers import TimerProgress
+
+    return tuple(TimerProgress(exploration).outrun())
+
+
+def _noting_outrun(result: Run, outrun: tuple[tuple[str, str], ...] | None) -> Run:
+    return replace(result, verdicts=tuple(replace(verdict, outrun=outrun) for verdict in result.verdicts))
 
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:

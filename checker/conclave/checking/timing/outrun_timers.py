@@ -1,0 +1,164 @@
+"""Finds the timers that cannot run out because a bound stops time.
+
+Time waits for a due step even if a bound cuts it off. That is harmless at the last term of an election, where the
+timers stand as they did in the terms before. But a bound on numbered heartbeats ends every partition after a few of
+them, and the standby's timer never expires.
+
+So the states in which a step is cut off are compared with those in which it is taken, under the same faults. The bound
+*outruns* a timer that has come further in one of the former than in any of the latter.
+"""
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Sequence
+from functools import reduce
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.checking.timing.patience import patience_of
+from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.run_graph import evaluate_predicates
+from conclave.engines.search.exploration import Exploration
+from conclave.language.data.types import FifoLeaf
+from conclave.language.election import Election
+from conclave.language.rules import RuleKind
+from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT
+from conclave.language.timeouts.parameters import LEADER_WITHIN
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import bound_timers
+from conclave.semantics.compiler.typed_values import leaf_expr
+from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Predicate
+from conclave.specs.election import elected
+
+
+class TimerProgress:
+    """The states of a complete search. Timers are told apart by rank, so representatives give the same answer."""
+
+    def __init__(self, exploration: Exploration) -> None:
+        self._exploration = exploration
+        self._system = exploration.system
+        self._terms = exploration.system.terms
+        self._model = exploration.model
+        self._timing = timing_of(exploration.model)
+
+    def outrun(self) -> Iterator[tuple[str, str]]:
+        """Yield each step that is cut off, with each timer that its bound outruns."""
+        steps = self._cut_and_taken()
+        timers = self._timers()
+        counts = sorted(patience_of(self._model).counts) if self._timing.has_durations else []
+        values = self._evaluate([*steps.values(), self._faults(), *map(self._cells_of, counts), *timers.values()])
+        masks = {step: next(values) > 0 for step in steps}
+
+        situation = reduce(_numbered_pairs, next(values))
+        # A timer whose expiries are counted has to be compared at each count.
+        stages = [
+            situation,
+            *(_numbered_pairs(situation, row) for _ in counts for row in np.sort(next(values), axis=0)),
+        ]
+        for timer, _ in timers:
+            ranked = np.sort(next(values), axis=0)
+            for step, (is_cut, is_taken) in masks.items():
+                if any(_sets_record(stage, progress, is_cut, is_taken) for stage in stages for progress in ranked):
+                    yield step, timer
+
+    def _cut_and_taken(self) -> dict[str, list[Expr]]:
+        """Return both conditions for each method for which time waits, and which a bound may cut off."""
+        rules = self._system.rules
+        cut = defaultdict[str, list[Expr]](list)
+        taken = defaultdict[str, list[Expr]](list)
+        for step in self._system.cut_off:
+            if self._timing.is_urgent(rules[step.block.rule]):
+                cut[rules[step.block.rule].method].append(step.condition)
+        for instance in self._system.instances:
+            if self._timing.is_urgent(rules[instance.rule]):
+                taken[rules[instance.rule].method].append(instance.guard)
+
+        terms = self._terms
+        is_cut = {method: terms.or_(*conditions) for method, conditions in cut.items()}
+        return {method: [one, terms.and_(terms.not_(one), terms.or_(*taken[method]))] for method, one in is_cut.items()}
+
+    def _timers(self) -> dict[tuple[str, Hashable], list[Expr]]:
+        """Return how far the timers have come, by their name and their duration."""
+        terms = self._terms
+        timers = defaultdict[tuple[str, Hashable], list[Expr]](list)
+        for name, timeout in self._timing.timeouts.items():
+            own = (timer for timer in self._timing.timers.values() if timer.timeout is timeout)
+            for timer, waited in zip(own, self._cells_of(timeout.waited), strict=True):
+                enough = terms.int(timer.duration.shortest if timer.duration else timeout.most)
+                progress = terms.ite(terms.lt(waited, enough), waited, enough)
+                timers[f"the timer of {name}", timer.duration].append(progress)
+
+        for lease in bound_timers(self._model):
+            left = self._cell(self._system.places[lease.variable][1][lease.leaf])
+            progress = terms.ite(terms.truth(left), terms.sub(terms.int(left.high), left), terms.int(0))
+            timers[f"the timer {lease.variable}", None].append(progress)
+        if self._timing.leader_within is not None:
+            timers[LEADER_WITHIN, None] = self._cells_of(LEADERLESS_TICKS)
+        return timers
+
+    def _faults(self) -> list[Expr]:
+        """Return what tells situations apart: the stalls, all that only the environment writes, and if a node leads."""
+        system = self._system
+        terms = self._terms
+        written = {*self._timing.variables, *(lease.variable for lease in bound_timers(self._model))} - {
+            SLOW_LINKS_LEFT
+        }
+        for step in system.instances:
+            rule = system.rules[step.rule]
+            if rule.kind is not RuleKind.FAULT and not belongs_to_environment(rule):
+                written |= {system.cells[cell].variable for cell in step.updates}
+
+        faults = [
+            reduce(terms.add, self._cells_of(name), terms.int(0)) for name in system.places if name not in written
+        ]
+        stalls = (left for links in self._timing.links.values() for left in self._cells_of(links.stall))
+        faults.append(terms.or_(*map(terms.truth, stalls)))
+        if isinstance(self._model, Election) and type(self._model).is_leader is not Election.is_leader:
+            faults.append(system.compile_predicate("elected", elected).value)
+        return [terms.int(0), *(fault for fault in faults if not fault.is_const)]
+
+    def _cells_of(self, variable: str) -> list[Expr]:
+        return [*map(self._cell, self._system.places[variable][1])]
+
+    def _cell(self, number: int) -> Expr:
+        """Return a cell as a number: for a queue, its length."""
+        terms = self._terms
+        leaf = self._system.cells[number].leaf
+        if number in self._system.constants:
+            return terms.int(0)
+        if isinstance(leaf, FifoLeaf):
+            return terms.length(terms.fifo_cell(number, leaf.bits, leaf.capacity))
+        return terms.number(leaf_expr(terms, leaf, self._system.cells[number].is_bool, number))
+
+    def _evaluate(self, groups: Sequence[Sequence[Expr]]) -> Iterator[NDArray[Any]]:
+        """Yield for each group a row for each expression, with its value in all states, less its lowest possible."""
+        terms = self._terms
+        offsets = [
+            [terms.sub(number, terms.int(number.low)) for number in map(terms.number, group)] for group in groups
+        ]
+        # Only predicates can be evaluated, so that goes by bits.
+        bits = (terms.extract(one, k, 1) for group in offsets for one in group for k in range(one.high.bit_length()))
+        values = evaluate_predicates(self._exploration, [Predicate("", terms.truth(b), (), terms.false) for b in bits])
+        for group in offsets:
+            dtype = np.min_scalar_type(max(offset.high for offset in group))
+            rows = np.zeros((len(group), self._exploration.search.all_in_memory.states), dtype)
+            for row, offset in zip(rows, group, strict=True):
+                for k in range(offset.high.bit_length()):
+                    row |= next(values).astype(dtype) << k
+            yield rows
+
+
+def _numbered_pairs(first: NDArray[Any], second: NDArray[Any]) -> NDArray[Any]:
+    """Give equal pairs the same small number."""
+    pairs = first.astype(np.int64) * (int(second.max()) + 1) + second.astype(np.int64)
+    return pairs if pairs.max() < pairs.size else np.unique(pairs, return_inverse=True)[1]
+
+
+def _sets_record(stage: NDArray[Any], progress: NDArray[Any], is_cut: BoolArray, is_taken: BoolArray) -> bool:
+    """Return whether a state that is cut off has more progress than all of its stage in which the step is taken."""
+    record = np.full(int(stage.max()) + 1, progress.min())
+    np.maximum.at(record, stage[is_taken], progress[is_taken])
+    return bool((progress[is_cut] > record[stage[is_cut]]).any())

@@ -1,0 +1,259 @@
+"""Finds how long a process waits in silence before it has done all that it will do. A default stall outlasts that.
+
+The sum of all durations is enough if each timeout expires once. But a node may count missed heartbeats, in a number, a
+flag or a phase, or count the answers to its polls. So its timers are run alone (``solo_runs.py``) until nothing new
+happens: from each state in which a message or a fault has left it, and with all, none or only the leaders silent.
+
+A number that merely grows, such as a term, is nothing new. Linear numbers tell it from a count: they show in which
+round a comparison will change its answer, however late that is, and the run jumps there.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Collection, Hashable
+from contextlib import suppress
+from functools import lru_cache, partial
+from itertools import islice, pairwise
+from typing import Any, NamedTuple
+
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.lifting import extensible_ranges, lift
+from conclave.checking.beyond.linear_numbers import NotLinear, Validity, linear
+from conclave.checking.beyond.stepper import TypeTooSmall
+from conclave.checking.timing.solo_runs import Event, SoloRuns
+from conclave.language.data.sizes import SIZES
+from conclave.language.data.types import Plain
+from conclave.language.election import Election
+from conclave.language.model import Model, State
+from conclave.language.properties import invariants_of
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.compiler.checks import may_interpret_first
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.growth import (
+    growth_between,
+    map_numbers,
+    numbers_in,
+    numbers_of,
+    outline_of,
+    shape_of,
+    with_numbers,
+)
+from conclave.semantics.interpreter.parties import parties
+from conclave.specs.election import leads
+
+_MAX_STARTS = 12
+"""The states from which processes run while others answer: the first ones, and those with each node as the leader."""
+_MAX_EVENTS = 3000
+"""A run that still brings news after so many needs a stall that no search gets through."""
+_MAX_QUIET_EVENTS = 200
+"""Without news, for a run that is not seen to repeat: one with nested counts, or with periods out of step."""
+_FEW_QUIET_EVENTS = 25
+"""The same once a run with the same timers has used up that many."""
+
+
+class Patience(NamedTuple):
+    """The time that counting adds to the sum of all durations, and the variables in which it is done."""
+
+    time: int = 0
+    counts: frozenset[str] = frozenset()
+
+
+def patience_of(model: Model) -> Patience:
+    return _patience(type(model), tuple(pair for pair in model.parameters.items() if pair[0] != SIZES))
+
+
+@lru_cache(maxsize=4)
+def _patience(cls: type[Model], parameters: tuple[tuple[str, Any], ...]) -> Patience:
+    plain = cls(**dict(parameters))
+    if not may_interpret_first(plain):
+        compile_model(plain, [])  # it refuses what Python must not run
+
+    ranges: dict[str, int] = {}
+    while (lifted := lift(plain, ranges)) is not None:
+        extensible = {name: size for name, size in extensible_ranges(lifted).items() if name not in ranges}
+        try:
+            return _Survey(lifted, extensible).patience()
+        except TypeTooSmall as error:
+            ranges[error.args[0]] = extensible[error.args[0]]
+    return _Survey(plain, ()).patience()
+
+
+class _Survey:
+    def __init__(self, model: Model, extensible: Collection[str]) -> None:
+        self._model = model
+        self._runs = SoloRuns(model, extensible, self._note_reaction)
+        self._everyone = {*parties(model), *self._runs.timers} - {None}
+        nodes = model.Node if isinstance(model, Election) and type(model).is_leader is not Election.is_leader else ()
+        self._leads = {node: partial(leads, i=node) for node in nodes}
+        self._invariants = [p.function for p in invariants_of(model) if may_interpret_first(model, [p.function])]
+
+        self._reactions: dict[Hashable, tuple[Plain, Step, State, State]] = {}
+        """One of each kind."""
+        self._falling: set[str] = set()
+        """The variables in which a number has gone down, so that it is no term."""
+        self._is_linear = False
+        self._quiet_timers: set[Hashable] = set()
+        self._excess = Counter[str]()
+        """The ticks that counting adds, by the timeout that is counted."""
+        self._changed: set[str] = set()
+
+    def patience(self) -> Patience:
+        starts = self._run_with_answers()
+        for state in starts:
+            self._suffer_faults(state, times=2)  # a crash and a restart
+        last_heard = [(process, state) for process, _, _, state in self._reactions.values()]
+        for process, state in [*last_heard, *((process, state) for state in starts for process in self._runs.timers)]:
+            self._run(process, self._runs.without_messages(state), self._everyone - {process})
+
+        numbers = set[str]().union(*map(self._with_numbers, starts))
+        counts = self._changed - (numbers - self._falling)
+        return Patience(self._excess.total() * timing_of(self._model).resolution, frozenset(counts))
+
+    def _run_with_answers(self) -> list[State]:
+        """Return the initial states, and those in which such runs end."""
+        starts = [*islice(self._model.initial_states(), _MAX_STARTS // 2)]
+        kinds = set()
+        for state in starts:  # the list grows during the loop
+            for process in self._runs.timers:
+                if leaders := self._leaders(state) - {process}:
+                    self._run(process, state, leaders)
+                end = self._run(process, state, ())
+                kind = outline_of(self._model, end), tuple(map(bool, numbers_of(self._model, end)))
+                if kind not in kinds and len(starts) < _MAX_STARTS:
+                    kinds.add(kind)
+                    starts.append(end)
+        return starts
+
+    def _suffer_faults(self, state: State, times: int) -> None:
+        for rule in self._model.rules if times else ():
+            is_off = rule.bound is not None and not self._model.parameters.get(rule.bound)
+            if rule.kind is not RuleKind.FAULT or is_off or rule.expiry or timing_of(self._model).stalled_by(rule):
+                continue
+            for step in self._runs.interpreter.steps(state, [rule]):
+                if (after := self._runs.take(state, step)) is not None:
+                    victims = self._runs.timers if rule.subject is None else [step.arguments[rule.subject].value]
+                    for process in victims:
+                        self._note_reaction(process, step, state, after)
+                    self._suffer_faults(after, times - 1)
+
+    def _note_reaction(self, process: Plain, step: Step, before: State, after: State) -> None:
+        if not self._is_linear:
+            arguments = tuple(map_numbers(one.type, one.value, bool) for one in step.arguments)
+            kind = process, step.rule, arguments, self._changes(before, after)
+            self._reactions.setdefault(kind, (process, step, before, after))
+
+    def _run(self, process: Plain, state: State, deaf: Collection[Plain]) -> State:
+        """Note by how much the last news comes later than each timeout once. Return the state with that news."""
+        model = self._model
+        event = self._runs.start(process, state, deaf)
+        timers = frozenset(timer.timeout for timer, _ in event.left), len(deaf)
+        max_quiet = _FEW_QUIET_EVENTS if timers in self._quiet_timers else _MAX_QUIET_EVENTS
+        events = [event]
+        last_alike: dict[Hashable, int] = {}
+        visited: set[Hashable] = set()
+        observed: set[Hashable] = set()
+        last_news = 0
+
+        while len(events) < _MAX_EVENTS and (following := self._runs.after(process, event, deaf)) is not None:
+            last_alike[shape_of(model, event.state), event.left] = len(events) - 1
+            visited.add((event.state, event.left))
+            growing = self._changes(event.state, following.state) & self._with_numbers(event.state)
+            event = following
+            events.append(event)
+            if (observation := (self._observe(event), growing)) not in observed:
+                observed.add(observation)
+                last_news = len(events) - 1
+            if (event.state, event.left) in visited:
+                break
+            if len(events) - last_news > max_quiet:
+                self._quiet_timers.add(timers)
+                break
+
+            first = last_alike.get((shape_of(model, event.state), event.left))
+            if first is None:
+                continue
+            loop = events[first:]
+            rounds = self._rounds_alike(process, loop, deaf)
+            if rounds is None and (rounds := self._rounds_to_other_reaction(loop)) is not None:
+                last_news = len(events)
+            if rounds is None:
+                break
+            if rounds:
+                delay = rounds * sum(one.delay for one in loop[1:])
+                event = event._replace(state=self._in_round(loop, rounds), delay=delay)
+                events.append(event)
+                last_alike.clear()
+
+        self._note_excess(events[: last_news + 1])
+        return events[last_news].state
+
+    def _note_excess(self, events: list[Event]) -> None:
+        timeouts = Counter(event.timer.timeout.rule.name if event.timer else "" for event in events[1:])
+        timing = timing_of(self._model)
+        once = sum(ticks for name, ticks in timing.waits.items() if name in timeouts or name not in timing.timeouts)
+        excess = sum(event.delay for event in events if not event.timer or event.timer.timeout.has_deadline) - once
+        if excess > 0:
+            ((counted, _),) = timeouts.most_common(1)
+            self._excess[counted] = max(self._excess[counted], excess)
+            self._changed.update(*(self._changes(one.state, other.state) for one, other in pairwise(events)))
+
+    def _observe(self, event: Event) -> Hashable:
+        values = tuple(self._holds(predicate, event.state) for predicate in (*self._leads.values(), *self._invariants))
+        return outline_of(self._model, event.state), values, tuple(timer for timer, _ in event.left), event.links
+
+    def _leaders(self, state: State) -> set[Plain]:
+        return {node for node, predicate in self._leads.items() if self._holds(predicate, state)}
+
+    def _holds(self, predicate: Callable[[Any], Any], state: State) -> bool:
+        with suppress(ModelFault):  # the engine reports it, if a run gets there
+            return bool(self._runs.interpreter.evaluate(predicate, state))
+        return False
+
+    def _changes(self, before: State, after: State) -> frozenset[str]:
+        """Return the model's own variables that differ, and note those in which a number falls."""
+        changed = set()
+        for (name, typ), old, new in zip(self._model.variables.items(), before, after, strict=True):
+            if old != new and name not in self._runs.transient:
+                changed.add(name)
+                if sum(numbers_in(typ, new)) < sum(numbers_in(typ, old)):
+                    self._falling.add(name)
+        return frozenset(changed)
+
+    def _with_numbers(self, state: State) -> set[str]:
+        parts = zip(self._model.variables.items(), state, strict=True)
+        return {name for (name, typ), value in parts if numbers_in(typ, value)}
+
+    # A loop is a list of events whose last differs from the first in numbers alone.
+
+    def _rounds_alike(self, process: Plain, loop: list[Event], deaf: Collection[Plain]) -> int | None:
+        """Return how many further rounds are known to repeat a loop; None if all do."""
+        validity = Validity()
+        event: Event | None = loop[-1]._replace(state=self._in_round(loop, linear(0, 1, validity)))
+        self._is_linear = True
+        try:
+            for expected in loop[1:]:
+                event = event and self._runs.after(process, event, deaf)
+                if event is None or event.left != expected.left or self._observe(event) != self._observe(expected):
+                    return 0
+            return validity.rounds if event and event.state == self._in_round(loop, linear(1, 1, validity)) else 0
+        except NotLinear:
+            return 0
+        finally:
+            self._is_linear = False
+
+    def _rounds_to_other_reaction(self, loop: list[Event]) -> int | None:
+        """A count may matter only when a message arrives: a node grants a vote if it has missed five heartbeats."""
+        counts = self._changes(loop[0].state, loop[-1].state) & self._falling
+        validity = Validity()
+        growing = self._in_round(loop, linear(0, 1, validity))
+        for _, step, before, _ in self._reactions.values() if counts else ():
+            parts = zip(self._model.variables, growing, before, strict=True)
+            with suppress(NotLinear):
+                self._runs.take(tuple(grown if name in counts else value for name, grown, value in parts), step)
+        return validity.rounds
+
+    def _in_round(self, loop: list[Event], rounds: Any) -> State:
+        last = loop[-1].state
+        numbers = zip(numbers_of(self._model, last), growth_between(self._model, loop[0].state, last), strict=True)
+        return with_numbers(self._model, last, [number + growth * rounds for number, growth in numbers])

@@ -1,0 +1,127 @@
+"""Runs in which the timers of one process expire, and those of all others do not. ``patience.py`` measures them.
+
+Time jumps from one expiry to the next, and each timer takes its longest duration. Some processes answer at once, and
+the rest hear nothing. The steps are the model's own Python, in a copy without bounds.
+"""
+
+from collections.abc import Callable, Collection, Hashable, Iterator
+from typing import NamedTuple
+
+from conclave.base.deadline import check_deadlines
+from conclave.checking.beyond.stepper import TypeTooSmall
+from conclave.language.classes.model_state import sent_messages
+from conclave.language.data.types import OutOfRange, Plain
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.language.timeouts.clock import RuleTimer
+from conclave.language.timeouts.durations import with_entry
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import bound_timers, skip_ticks
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.scope_text import belongs_to_environment
+
+_MAX_REACTIONS = 60
+"""To one expiry. Five nodes that all answer each other need fewer, so more are a loop."""
+
+
+class Event(NamedTuple):
+    """The ``state`` after a ``delay``, the expiry of a ``timer``, and all reactions to it.
+
+    timer: None at the start, and if only a ``Timer`` has gone down.
+    left: the ticks until each running timer expires.
+    links: those on which the expiry has sent.
+    """
+
+    state: State
+    left: tuple[tuple[RuleTimer, int], ...] = ()
+    timer: RuleTimer | None = None
+    delay: int = 0
+    links: tuple[Hashable, ...] = ()
+
+
+class SoloRuns:
+    """``on_reaction`` gets the process, the step, and the states around it. ``extensible``: see ``TypeTooSmall``."""
+
+    def __init__(
+        self, lifted: Model, extensible: Collection[str], on_reaction: Callable[[Plain, Step, State, State], None]
+    ) -> None:
+        self.model = lifted
+        self.interpreter = Interpreter(lifted)
+        assert self.interpreter.clocked is not None
+        self._clocked = self.interpreter.clocked
+        self._extensible = extensible
+        self._on_reaction = on_reaction
+
+        clock = timing_of(lifted)
+        own = (rule for rule in lifted.rules if not belongs_to_environment(rule))
+        self._reactions = [rule for rule in own if rule.expiry is None and rule.kind is not RuleKind.FAULT]
+        self._has_leases = any(timer.variable not in clock.variables for timer in bound_timers(lifted))
+        self.timers: dict[Plain, list[RuleTimer]] = {}
+        """By process; None has those of no process."""
+
+        # Between events, links are empty and each timer seems to have waited, so that a restart shows.
+        self.transient = {name: lifted.variables[name].first for name in (*clock.variables, *lifted.networks)}
+        for timer in clock.timers.values():
+            if not belongs_to_environment(timer.timeout.rule):
+                self.timers.setdefault(timer.process and timer.process.value, []).append(timer)
+                self.transient[timer.timeout.waited] = with_entry(
+                    self.transient[timer.timeout.waited], timer.indices, 1
+                )
+
+    def start(self, process: Plain, state: State, deaf: Collection[Plain]) -> Event:
+        return self._settled(process, Event(state), deaf)
+
+    def after(self, process: Plain, event: Event, deaf: Collection[Plain]) -> Event | None:
+        """Return the next event; None if no timer runs, or its step fails."""
+        timer, delay = min(event.left, key=lambda pair: pair[1], default=(None, 0))
+        state = event.state
+        if self._has_leases:  # a guard may read any of their values
+            if timer is None or delay > 1:
+                timer, delay = None, 1
+            self.model.load(state)
+            skip_ticks(self.model, delay)
+            state = self.model.dump()
+
+        left = tuple((other, ticks - delay) for other, ticks in event.left if other is not timer)
+        if timer is None:
+            return self._settled(process, Event(state, left, None, delay), deaf) if delay else None
+        for arguments in reversed(timer.draws):  # the largest draw is mostly the longest wait
+            if (expired := self.take(state, Step(timer.timeout.rule.name, arguments))) is not None:
+                links = tuple((sent.network, sent.target) for sent in sent_messages(self.model))
+                return self._settled(process, Event(expired, left, timer, delay, links), deaf)
+        return None
+
+    def take(self, state: State, step: Step) -> State | None:
+        """Take a step without regard to the clock."""
+        check_deadlines()
+        obstacle = self._clocked.attempt(state, step)
+        if isinstance(obstacle, OutOfRange) and obstacle.type.size_name in self._extensible:
+            raise TypeTooSmall(obstacle.type.size_name)
+        return self.model.dump() if obstacle is None else None
+
+    def without_messages(self, state: State) -> State:
+        return tuple(self.transient.get(name, value) for name, value in zip(self.model.variables, state, strict=True))
+
+    def _settled(self, process: Plain, event: Event, deaf: Collection[Plain]) -> Event:
+        states = [event.state]
+        while len(states) < _MAX_REACTIONS:
+            reaction = next((found for found in self._react(states[-1], deaf) if found[-1] not in states), None)
+            if reaction is None:
+                break
+            self._on_reaction(*reaction)
+            states.append(reaction[-1])
+
+        reacted = self._clocked.moment(states[-1])
+        going_on = {timer: ticks for timer, ticks in event.left if reacted.waited(timer)}
+        now = self._clocked.moment(self.without_messages(states[-1]))
+        running = filter(now.runs, self.timers.get(process, ()))
+        left = tuple((timer, going_on.get(timer, now.duration(timer).longest)) for timer in running)
+        return event._replace(state=now.state, left=left)
+
+    def _react(self, state: State, deaf: Collection[Plain]) -> Iterator[tuple[Plain, Step, State, State]]:
+        for rule in self._reactions:
+            for step in self.interpreter.steps(state, [rule]):
+                actor = None if rule.actor is None else step.arguments[rule.actor].value
+                if actor not in deaf and (successor := self.take(state, step)) is not None:
+                    yield actor, step, state, successor

@@ -1,0 +1,103 @@
+"""Withholds "holds" if a bound stops time. Time waits for a due step, even if a bound cuts that step off.
+
+The compiler tells which steps a bound cuts off, and whether it reads a link. Only the states tell whether it keeps a
+timer from running out (``outrun_timers.py``), so the explorer is asked about the proofs of other engines, too.
+"""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.checking.asking.follow_up import Ask, ask_explorer
+from conclave.checking.timing.urgency import has_clock
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.parameters import LEADER_WITHIN
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.limits import Limit, describe_bounds
+from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Run, Stop, Verdict, withheld
+from conclave.semantics.traces.trace_text import join_with_or
+
+
+def withhold_if_time_stops(request: Request, result: Run, ask: Ask) -> Run:
+    model = result.model
+    # The copy with counters covers more runs, perhaps all.
+    proofs = [result.holding_with_counters.get(v.property, v) for v in result.verdicts if v.is_proof]
+    if any(proof.outrun is None and may_outrun_timers(request, proof) for proof in proofs):
+        explored = ask_explorer(request, model, NO_MODEL_ERROR.name, ask)
+        if not explored.is_proof:
+            problem = "a bound may stop time, and only --bounded accepts that without all states"
+            stop = Stop(explored.cause or Cause.HORIZON, f"{problem}: {explored.reason}", since="0.10.0")
+            return withheld(result, stop, lambda verdict: may_outrun_timers(request, verdict))
+        proofs = [replace(proof, outrun=explored.outrun) if proof.horizon else proof for proof in proofs]
+
+    stops = {proof.property: stop for proof in proofs if (stop := _stop(request, proof))}
+    verdicts = tuple(v.as_unknown(stops[v.property]) if v.property in stops else v for v in result.verdicts)
+    return replace(result, verdicts=verdicts).with_assumptions(lambda proof: _short_delays(model, proof))
+
+
+def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
+    """A bound cannot if it cuts off only a timeout during whose duration all other timers run out in turn."""
+    model = request.model
+    names = _urgent_cuts(model, verdict)
+    if not names or request.is_bounded:
+        return False
+
+    timing = timing_of(model)
+    if timing.leader_within is not None or len(names) > 1 or names[0] not in timing.waits:
+        return True
+    (name,) = names
+    durations = {timer.duration for timer in timing.timers.values() if timer.timeout.rule.name == name}
+    if len(durations) > 1 or None in durations or 2 * timing.waits[name] < sum(timing.waits.values()):
+        return True
+    from conclave.checking.timing.patience import patience_of
+
+    return patience_of(model).time > 0
+
+
+def _urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], bool] = bool) -> list[str]:
+    """Return the methods for which time waits, and which a bound of a proof may cut off."""
+    if not verdict.is_proof or verdict.extent.method is Method.EVERY_N:
+        return []
+    if not has_clock(model) or not Traits.of(model).has_editable_rules:
+        return []
+    bounds = [limit for limit in verdict.limits if limit.is_horizon and is_meant(limit)]
+    urgent = filter(timing_of(model).is_urgent, model.rules)
+    cut = (rule.method for rule in urgent if any(not bound.cuts or rule.name in bound.cuts for bound in bounds))
+    return [*dict.fromkeys(cut)]
+
+
+def _stop(request: Request, proof: Verdict) -> Stop | None:
+    if request.is_bounded:
+        return None
+    if timing_of(request.model).has_durations and (delays := _short_delays(request.model, proof)):
+        problem = _describe_short_delays([assumption.subject for assumption in delays])
+        remedy = "remove that within, since latency and slow_links bound the links"
+    else:
+        outrun = (pair for pair in proof.outrun or () if pair[1] != LEADER_WITHIN or proof.property == TIME_LIMIT)
+        step, timer = next(outrun, ("", ""))
+        if not step:
+            return None
+        problem = f"time stops when a bound cuts off {step}, before {timer} has run out"
+        remedy = f"widen the bound ({describe_bounds(proof.limits)}) until that fits"
+    return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", since="0.10.0")
+
+
+def _short_delays(model: Model, proof: Verdict) -> list[Assumption]:
+    """A bound on the messages of a link stops time until one of them arrives."""
+    names = _urgent_cuts(model, proof, lambda bound: bound.is_on_link)
+    if not names:
+        return []
+    remedy = "raise the bound until the link holds all that is sent during the longest timer"
+    text = f"{_describe_short_delays(names)}; {remedy}"
+    condition = "no message later than the bound on its link allows"
+    return [Assumption(AssumptionKind.SHORT_DELAYS, name, text=text, condition=condition) for name in names]
+
+
+def _describe_short_delays(names: list[str]) -> str:
+    return f"time stops if a bound on a link cuts off {join_with_or(names)}, which limits how late a message can be"
