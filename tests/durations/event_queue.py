@@ -165,7 +165,7 @@ class Simulation:
         timer = (handler.name, arguments)
         after = handler.after
         if after is None:
-            return [Expiry(timer, world.now + self.grain, NEVER, False)]
+            return [Expiry(timer, at, NEVER, False) for at in (world.now, world.now + self.grain)]
         if callable(after):
             after = self.program.evaluate(after, world.values, *arguments)
         shortest, longest = after if isinstance(after, tuple) else (after, after)

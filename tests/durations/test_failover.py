@@ -37,7 +37,7 @@ def assert_limit_is_tight(longest: float, model: Any, **parameters: Any) -> None
 
 def assert_failover_takes(longest: float, model: Any, **parameters: Any) -> None:
     run = check(model, properties="recovery", engine="explorer", **parameters)
-    assert str(run.failover) == ("unbounded" if longest == inf else str(longest))
+    assert run.failover.is_exact and run.failover.time == (None if longest == inf else longest)
 
 
 def elections(case: Case) -> Iterator[tuple[bool, float, str]]:
@@ -68,7 +68,7 @@ def test_generated_elections(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", [middle(0), *map(large, range(1, 3))])
-def test_a_tie_starts_the_count_anew(seed: int) -> None:
+def test_outages_with_endless_ties_are_left_out(seed: int) -> None:
     rng = Random(seed)
     latency = rng.randint(0, 1)
     silence = latency + rng.randint(1, 2)

@@ -110,10 +110,24 @@ class TimedGraph:
         return any(not e.delay and e.target in part for part in components for k in part for e in self.edges[k])
 
     def longest_stay(self, region: set[int]) -> float:
-        """Return the most time that can pass within ``region`` without a fault or tie."""
+        """Return the most time within ``region`` without a fault; if only ties make that endless, without a tie."""
+        with_ties = self._longest_path(region, lambda edge: not edge.is_fault)
+        if with_ties < inf or not self.repeats_ties(region):
+            return with_ties
 
-        def stays(edge: Edge) -> bool:
+        def is_untied(edge: Edge) -> bool:
             return edge.target in region and not edge.is_fault and not edge.is_tie
+
+        entered = {e.target for k in self.everywhere for e in self.edges[k] if e.is_fault or k not in region}
+        return self._longest_path(self.reachable((entered | self.initial) & region, is_untied), is_untied)
+
+    def repeats_ties(self, region: set[int]) -> bool:
+        components = self._components(region, lambda edge: not edge.is_fault)
+        return any(e.is_tie and e.target in part for part in components for k in part for e in self.edges[k])
+
+    def _longest_path(self, region: set[int], may_take: Callable[[Edge], bool]) -> float:
+        def stays(edge: Edge) -> bool:
+            return edge.target in region and may_take(edge)
 
         ahead: dict[int, int] = {}
         for component in reversed(list(self._components(region, stays))):

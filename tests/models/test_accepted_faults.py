@@ -4,7 +4,7 @@ import pytest
 
 from conclave import UNLIMITED, check
 from conclave.checking.loading.find_model import find_model, shipped_models
-from conclave.errors import ModelMistake, UsageError
+from conclave.errors import UsageError
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome
 
@@ -55,11 +55,3 @@ def test_each_fault_once(name):
         except UsageError:
             refused.append(parameters)
     assert len(refused) <= len(FAULTS) / 2, refused
-
-
-@pytest.mark.parametrize("parameter", ["drift", "latency", "longest_stall"])
-@pytest.mark.parametrize(("given", "proposed"), [(1, 50), (199, 200)])
-def test_a_parameter_that_makes_the_ticks_too_fine_is_named(parameter, given, proposed):
-    with pytest.raises(ModelMistake, match=f"{parameter}={proposed} for {given}"):
-        find_model("raft-timed")(**{parameter: given})
-    assert timing_of(find_model("raft-timed")(**{parameter: proposed})).resolution >= 50

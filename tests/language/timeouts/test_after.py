@@ -60,7 +60,6 @@ def test_an_invalid_duration_is_refused_at_its_line(load, form, duration, words)
         ("after=(lambda m, i: 3, 4)", "pass", "one function"),
         ("after=Range(3)", "pass", "no duration"),
         ("after=3, fair=None", "pass", "leave out fair="),
-        ("after=(1500, 3001)", "pass", "3000 for 3001"),
         ("after=3", "restart_timer(self.is_leader, i)", "is_leader, which is no timeout"),
         ("after=3", "restart_timer(self.tries, i)", "is no timeout"),
         ("after=3", "restart_timer('wait', i)", "is no timeout"),
@@ -100,11 +99,10 @@ def test_a_tick_is_the_common_factor(load, after, parameters, resolution):
     assert timing_of(load(waiting(f"after={after}"))(**parameters)).resolution == resolution
 
 
-def test_wide_ranges_in_fine_ticks_are_refused_unless_the_resolution_is_given(load):
-    cls = load(waiting("after=(150, 300)"))
-    with pytest.raises(ModelMistake, match=r"multiples of 50 \(latency=50 for 1\)"):
-        cls(latency=1)
-    assert timing_of(cls(latency=1, resolution=1)).latency == 1
+@pytest.mark.parametrize("latency", [1, 7, 100_001])
+def test_fine_durations_are_bound_as_they_are(load, latency):
+    timing = timing_of(load(waiting("after=(1500, 3001)"))(latency=latency))
+    assert (timing.resolution, timing.latency, [*timing.waits.values()]) == (1, latency, [3001])
 
 
 def test_a_resolution_has_to_divide_the_durations(load):
@@ -151,3 +149,30 @@ def test_a_timer_that_is_always_restarted_need_not_expire(load, shortest):
     beat = "\n    @timeout(after=1)\n    def beat(self):\n        restart_timer(self.wait, 0)\n"
     cls = load(waiting(f"after=({shortest}, 3)", "when(self.tries[i] == 0); self.tries[i] = 2") + beat)
     assert verdict_of(cls, "termination", n=1).outcome.value == "violated"
+
+
+@pytest.mark.parametrize("waits", [(100, 400), (400, 100), (5, 7, 9)])
+@pytest.mark.parametrize(
+    ("after", "duration"),
+    [
+        ("own", lambda own, _: (own, own)),
+        ("2 * own", lambda own, _: (2 * own, 2 * own)),
+        ("(own, own + own[0])", lambda own, first: (own, own + first)),
+    ],
+)
+def test_a_timer_reads_the_parameter_of_its_own_node(load, waits, after, duration):
+    cls = load("\n    own = Param(1, per=Election.Node)\n" + waiting(f"after={after}"))
+    timers = timing_of(cls(n=len(waits), own=waits, resolution=1)).timers
+    assert [timer.duration for timer in timers.values()] == [duration(own, waits[0]) for own in waits]
+
+
+def test_a_timer_of_no_node_has_no_own_parameter(load):
+    cls = load("\n    own = Param(1, per=Election.Node)\n" + waiting("by=None, after=own"))
+    with pytest.raises(ModelMistake, match="a value for each node"):
+        cls(n=2, own=(1, 4))
+
+
+@pytest.mark.parametrize("engine", ["auto", "explorer", "bmc", "bdd", "simulate"])
+def test_too_many_ticks_are_unknown(engine):
+    verdict = check("raft-timed", engine=engine, properties="uniqueness", latency=100_001).verdict("uniqueness")
+    assert verdict.outcome.sign == "?" and (engine == "bdd" or "100001 ticks" in verdict.reason)

@@ -13,13 +13,14 @@ from collections.abc import Callable, Collection, Hashable
 from contextlib import suppress
 from functools import lru_cache, partial
 from itertools import islice, pairwise
+from math import inf
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.linear_numbers import NotLinear, Validity, linear
 from conclave.checking.beyond.stepper import TypeTooSmall
-from conclave.checking.timing.solo_runs import Event, SoloRuns
+from conclave.checking.timing.solo_runs import Event, Loop, SoloRuns
 from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
@@ -31,13 +32,11 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.growth import (
-    growth_between,
     map_numbers,
     numbers_in,
     numbers_of,
     outline_of,
     shape_of,
-    with_numbers,
 )
 from conclave.semantics.interpreter.parties import parties
 from conclave.specs.election import leads
@@ -50,6 +49,8 @@ _MAX_QUIET_EVENTS = 200
 """Without news, for a run that is not seen to repeat: one with nested counts, or with periods out of step."""
 _FEW_QUIET_EVENTS = 25
 """The same once a run with the same timers has used up that many."""
+_MIN_JUMP = 10
+"""Fewer rounds beside a slower timer are taken one by one, so that the loop of both timers is seen."""
 
 
 class Patience(NamedTuple):
@@ -145,9 +146,8 @@ class _Survey:
 
     def _run(self, process: Plain, state: State, deaf: Collection[Plain]) -> State:
         """Note by how much the last news comes later than each timeout once. Return the state with that news."""
-        model = self._model
         event = self._runs.start(process, state, deaf)
-        timers = frozenset(timer.timeout for timer, _ in event.left), len(deaf)
+        timers = frozenset(timer.timeout for timer in event.running), len(deaf)
         max_quiet = _FEW_QUIET_EVENTS if timers in self._quiet_timers else _MAX_QUIET_EVENTS
         events = [event]
         last_alike: dict[Hashable, int] = {}
@@ -156,7 +156,7 @@ class _Survey:
         last_news = 0
 
         while len(events) < _MAX_EVENTS and (following := self._runs.after(process, event, deaf)) is not None:
-            last_alike[shape_of(model, event.state), event.left] = len(events) - 1
+            last_alike |= dict.fromkeys(self._likenesses(event), len(events) - 1)
             visited.add((event.state, event.left))
             growing = self._changes(event.state, following.state) & self._with_numbers(event.state)
             event = following
@@ -170,18 +170,18 @@ class _Survey:
                 self._quiet_timers.add(timers)
                 break
 
-            first = last_alike.get((shape_of(model, event.state), event.left))
-            if first is None:
+            first = next((last_alike[key] for key in self._likenesses(event) if key in last_alike), None)
+            loop = None if first is None else Loop(self._model, events[first:])
+            if loop is None or loop.most_rounds < _MIN_JUMP:
                 continue
-            loop = events[first:]
-            rounds = self._rounds_alike(process, loop, deaf)
-            if rounds is None and (rounds := self._rounds_to_other_reaction(loop)) is not None:
+            rounds = min(self._rounds_alike(process, loop, deaf), loop.most_rounds)
+            if (sooner := self._rounds_to_other_reaction(loop)) < rounds:
+                rounds = sooner
                 last_news = len(events)
-            if rounds is None:
+            if rounds == inf:
                 break
             if rounds:
-                delay = rounds * sum(one.delay for one in loop[1:])
-                event = event._replace(state=self._in_round(loop, rounds), delay=delay)
+                event = loop.after(int(rounds))
                 events.append(event)
                 last_alike.clear()
 
@@ -200,7 +200,7 @@ class _Survey:
 
     def _observe(self, event: Event) -> Hashable:
         values = tuple(self._holds(predicate, event.state) for predicate in (*self._leads.values(), *self._invariants))
-        return outline_of(self._model, event.state), values, tuple(timer for timer, _ in event.left), event.links
+        return outline_of(self._model, event.state), values, event.running, event.links
 
     def _leaders(self, state: State) -> set[Plain]:
         return {node for node, predicate in self._leads.items() if self._holds(predicate, state)}
@@ -224,36 +224,36 @@ class _Survey:
         parts = zip(self._model.variables.items(), state, strict=True)
         return {name for (name, typ), value in parts if numbers_in(typ, value)}
 
-    # A loop is a list of events whose last differs from the first in numbers alone.
+    def _likenesses(self, event: Event) -> tuple[Hashable, Hashable]:
+        """Return what an event shares with one that closes a loop: of all timers, or else of the faster ones."""
+        shape = shape_of(self._model, event.state)
+        return (shape, event.left), (shape, event.timer, event.running)
 
-    def _rounds_alike(self, process: Plain, loop: list[Event], deaf: Collection[Plain]) -> int | None:
-        """Return how many further rounds are known to repeat a loop; None if all do."""
+    def _rounds_alike(self, process: Plain, loop: Loop, deaf: Collection[Plain]) -> float:
+        """Return how many further rounds are known to repeat a loop."""
         validity = Validity()
-        event: Event | None = loop[-1]._replace(state=self._in_round(loop, linear(0, 1, validity)))
+        event = loop.events[-1]._replace(state=loop.state_after(linear(0, 1, validity)))
         self._is_linear = True
         try:
-            for expected in loop[1:]:
-                event = event and self._runs.after(process, event, deaf)
-                if event is None or event.left != expected.left or self._observe(event) != self._observe(expected):
+            for expected in loop.events[1:]:
+                following = self._runs.after(process, event, deaf)
+                if following is None or self._observe(following) != self._observe(expected):
                     return 0
-            return validity.rounds if event and event.state == self._in_round(loop, linear(1, 1, validity)) else 0
+                event = following
+            is_alike = event.left == loop.after(1).left and event.state == loop.state_after(linear(1, 1, validity))
+            return (validity.rounds or inf) if is_alike else 0
         except NotLinear:
             return 0
         finally:
             self._is_linear = False
 
-    def _rounds_to_other_reaction(self, loop: list[Event]) -> int | None:
+    def _rounds_to_other_reaction(self, loop: Loop) -> float:
         """A count may matter only when a message arrives: a node grants a vote if it has missed five heartbeats."""
-        counts = self._changes(loop[0].state, loop[-1].state) & self._falling
+        counts = self._changes(loop.events[0].state, loop.events[-1].state) & self._falling
         validity = Validity()
-        growing = self._in_round(loop, linear(0, 1, validity))
+        growing = loop.state_after(linear(0, 1, validity))
         for _, step, before, _ in self._reactions.values() if counts else ():
             parts = zip(self._model.variables, growing, before, strict=True)
             with suppress(NotLinear):
                 self._runs.take(tuple(grown if name in counts else value for name, grown, value in parts), step)
-        return validity.rounds
-
-    def _in_round(self, loop: list[Event], rounds: Any) -> State:
-        last = loop[-1].state
-        numbers = zip(numbers_of(self._model, last), growth_between(self._model, loop[0].state, last), strict=True)
-        return with_numbers(self._model, last, [number + growth * rounds for number, growth in numbers])
+        return validity.rounds or inf

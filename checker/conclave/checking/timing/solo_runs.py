@@ -4,8 +4,9 @@ Time jumps from one expiry to the next, and each timer takes its longest duratio
 the rest hear nothing. The steps are the model's own Python, in a copy without bounds.
 """
 
-from collections.abc import Callable, Collection, Hashable, Iterator
-from typing import NamedTuple
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from math import inf
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.checking.beyond.stepper import TypeTooSmall
@@ -18,6 +19,7 @@ from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.durations import with_entry
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers, skip_ticks
+from conclave.semantics.interpreter.growth import growth_between, numbers_of, with_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.scope_text import belongs_to_environment
 
@@ -38,6 +40,38 @@ class Event(NamedTuple):
     timer: RuleTimer | None = None
     delay: int = 0
     links: tuple[Hashable, ...] = ()
+
+    @property
+    def running(self) -> tuple[RuleTimer, ...]:
+        return tuple(timer for timer, _ in self.left)
+
+
+class Loop:
+    """Events whose last differs from the first in numbers alone. The same timers run in both."""
+
+    def __init__(self, model: Model, events: Sequence[Event]) -> None:
+        self.events = events
+        self._model = model
+        self._period = sum(event.delay for event in events[1:])
+        before = dict(events[0].left)
+        self._slower = {timer: ticks for timer, ticks in events[-1].left if ticks != before[timer]}
+        waits = self._slower.items()
+        rounds = (ticks // self._period - 1 if before[timer] - ticks == self._period else 0 for timer, ticks in waits)
+        self.most_rounds = min(rounds, default=inf)
+        """Those that fit before a slower timer expires."""
+
+    def state_after(self, rounds: Any) -> State:
+        model = self._model
+        last = self.events[-1].state
+        numbers = zip(numbers_of(model, last), growth_between(model, self.events[0].state, last), strict=True)
+        return with_numbers(model, last, [number + growth * rounds for number, growth in numbers])
+
+    def after(self, rounds: int) -> Event:
+        """Return one event that stands for so many further rounds."""
+        last = self.events[-1]
+        delay = rounds * self._period
+        left = tuple((timer, ticks - delay if timer in self._slower else ticks) for timer, ticks in last.left)
+        return last._replace(state=self.state_after(rounds), left=left, delay=delay)
 
 
 class SoloRuns:
@@ -78,7 +112,8 @@ class SoloRuns:
         state = event.state
         if self._has_leases:  # a guard may read any of their values
             if timer is None or delay > 1:
-                timer, delay = None, 1
+                timer = None
+                delay = 1
             self.model.load(state)
             skip_ticks(self.model, delay)
             state = self.model.dump()

@@ -3,9 +3,11 @@
 ``decorator.py`` marks a method, ``budget.py`` gives its class the parameter ``early_timeouts``, and ``expansion.py``
 binds the method as one rule for each way to expire. ``settling.py`` adapts the model's temporal properties.
 
-* A model with ``after=`` gets more parameters (``parameters.py``) and a clock. Start with ``clock.py``.
+A bound model has one ``Timing`` (``timing.py``), which all other code asks. Start there.
+
+* A model with ``after=`` gets more parameters (``parameters.py``) and a clock, whose parts are in ``clock.py``.
   ``clock_binding.py`` builds it from ``durations.py`` and ``resolution.py``, and ``restart.py`` has ``restart_timer``.
-  ``semantics/interpreter/clocked_steps.py`` says what it means.
+  ``semantics/interpreter/clocked_steps.py`` computes the runs that the manual defines in "Timed runs".
 * In any other model, timeouts wait for a halt: see ``semantics/interpreter/timed_steps.py``.
 
 The compiler has a file of the same name for each of the two.

@@ -45,7 +45,7 @@ _GUESSED_TICKS = 1000
 """The least room for a duration whose values are too many to try."""
 _MAX_TICKS = 1 << 24
 """Both ends of a duration have to fit into one number, and no search gets through so many ticks."""
-_MAX_LATENCY = 256
+_MAX_LATENCY = 1000
 """In ticks. Each one adds a number for every link to the state, so that compiling more would take minutes."""
 
 _Durations = dict[tuple[Argument, ...], PossibleDurations]
