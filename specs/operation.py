@@ -8,11 +8,11 @@ from functools import reduce
 from operator import and_
 from typing import Any
 
-from conclave.language.election import Election
+from conclave.language.election import Election, can_hear, has_lasting_cuts
 from conclave.language.formulas.formula import FALSE, Formula, atom, eventually_always, step, weak_until
 from conclave.language.properties import LeftOut, in_every_state, left_out, temporal, told_by
 from conclave.language.rules import RuleKind
-from conclave.specs.election import after_last_fault, goals_of_recovery, leads, who_follows_whom
+from conclave.specs.election import after_last_fault, follows, goals_of_recovery, has_no_rival, leads, who_follows_whom
 
 
 @temporal(
@@ -37,12 +37,23 @@ def stability(m: Election) -> Formula | LeftOut:
     parts = []
     for i in m.Node:
         followed = atom(is_followed, arguments=(i,))
-        leading = atom(leads, arguments=(i,))
+        leading = atom(stays_in_office, arguments=(i,))
         in_the_end = after_last_fault(m, eventually_always(leading) | eventually_always(~followed))
         if isinstance(in_the_end, LeftOut):
             return in_the_end
         parts += [weak_until(~followed | weak_until(leading, fault), fault), in_the_end]
     return reduce(and_, parts)
+
+
+def stays_in_office(m: Election, leader: int) -> bool:
+    """Node ``leader`` leads without a rival, and a majority of the live nodes that can hear it follow it.
+
+    A minority may lose sight of the leader without deposing it: that is what PreVote is for.
+    """
+    hearing = {i for i in m.Node if m.is_alive(i) and (not has_lasting_cuts(m) or can_hear(m, i, leader))}
+    others = sum(i != leader for i in hearing)
+    deserters = sum(i != leader and not follows(m, i, leader) for i in hearing)
+    return leads(m, leader) and has_no_rival(m, leader) and 2 * deserters <= others
 
 
 @in_every_state
