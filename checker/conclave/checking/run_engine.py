@@ -14,6 +14,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
+from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
@@ -50,6 +51,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = _add_hints(result)
     result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
+    result = result.with_assumptions(lambda _: assumed_reachable(request.model))
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
     result = with_knowledge(with_timing_notes(request, result), compiled)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))

@@ -263,6 +263,12 @@ class Coordination(Election):
         self.expects_session[i] = False
         self.on_expired(i)
 
+    def __awaits_connection__(self) -> bool:
+        """A restarted client has to reconnect, too. One that is down may stay so."""
+        reconnects = (self.cuts != 0 or self.restarts != 0) and "reconnect" not in self.__unsure_repairs__
+        is_waiting = reconnects and any(self.is_alive(i) and not self.is_connected[i] for i in self.Node)
+        return is_waiting or super().__awaits_connection__()
+
     def announces(self) -> bool:
         """Return False: a leader informs only the service."""
         return False

@@ -83,7 +83,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     __has_has_ended__ = flags.HAS_ENDED
 
     __breaks_links__: ClassVar[bool] = False
-    __overrides_heal__: ClassVar[bool] = False
+    __unsure_repairs__: ClassVar[tuple[str, ...]] = ()  # the steps that end a fault, if they may never come
     __states_needs__: ClassVar[bool] = False
 
     def __init_subclass__(cls, **keywords: Any) -> None:
@@ -91,13 +91,19 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         super().__init_subclass__(**keywords)
         defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
         cls.__breaks_links__ = bool(defined.intersection(_LINK_METHODS) or names_in_user_code(cls) & {*_LINK_STATE})
-        cls.__overrides_heal__ = "heal" in defined
+        removed = [name for name in ("resume", "stop_hanging", "trust_again") if name not in cls.rule_names]
+        cls.__unsure_repairs__ = (*removed, *(name for name in ("heal", "reconnect") if name in defined))
         defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
         cls.__states_needs__ = defines_can_hear or cls.can_elect is not Election.can_elect
 
     def __needs_links__(self) -> bool:
         """Return whether the model says which links it needs, by ``can_elect`` or ``can_hear``."""
         return self.__states_needs__
+
+    def __awaits_connection__(self: Any) -> bool:
+        """Return whether a node is cut off from an external process or a service, and is bound to reach it again."""
+        may_be_cut = self.__has_party_cuts__ and self.party_cuts != 0
+        return bool(may_be_cut and any(any(self.party_is_cut[i].values()) for i in self.Node))
 
     def is_leader(self, i: int) -> bool:
         """Return whether node ``i`` considers itself the leader."""
@@ -174,16 +180,20 @@ def has_ended(m: Election, i: int) -> bool:
 def lacks_leader(m: Election) -> bool:
     """Return whether no live node leads, although one could be elected, and no fault lasts that is bound to end.
 
-    The variable of a fault that is off excuses nothing: the model itself has written to it.
+    The variable of a fault that is off excuses nothing: the model itself has written to it. Nor does a process
+    that is down, since a restart may never come.
     """
-    links_heal = (m.partitions != 0 or m.broken_links != 0) and not m.__overrides_heal__
+    links_heal = (m.partitions != 0 or m.broken_links != 0) and "heal" not in m.__unsure_repairs__
+    hangs_end = m.__has_hangs__ and m.hangs != 0 and "stop_hanging" not in m.__unsure_repairs__
+    suspicions_end = m.wrong_suspicions != 0 and "trust_again" not in m.__unsure_repairs__
     return (
         not any(m.is_alive(i) and m.is_leader(i) for i in m.Node)
         and m.can_elect()
-        and not (m.pauses != 0 and any(m.paused[i] for i in m.Node))
-        and not (m.__has_hangs__ and m.hangs != 0 and any(m.hung[i] for i in m.Node))
+        and not (m.pauses != 0 and "resume" not in m.__unsure_repairs__ and any(m.paused[i] for i in m.Node))
+        and not (hangs_end and any(m.hung[i] for i in m.Node))
         and not (links_heal and any(m.broken[i][j] for i in m.Node for j in m.Node))
-        and not (m.wrong_suspicions != 0 and any(m.suspected[i][j] for i in m.Node for j in m.Node))
+        and not m.__awaits_connection__()
+        and not (suspicions_end and any(m.suspected[i][j] for i in m.Node for j in m.Node))
     )
 
 

@@ -29,6 +29,7 @@ from conclave.language.data.values import Slot
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.diagnostics.warnings import warn
+from conclave.language.faults.party_cuts import reject_ignored_cuts
 from conclave.language.network import NetworkView
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
 
@@ -84,6 +85,7 @@ class Model(Namespace):
             remedy = "let variables start with more values: initial=Anything, or initial=Among([...])"
             raise ModelMistake(problem, remedy, position_of(getattr(cls, self.initial_names[0])))
         self.load(first)
+        reject_ignored_cuts(self)
 
     def check_environment(self) -> None:
         """Hook for the environment classes: raise ``UsageError`` for parameters that have no effect on this model."""

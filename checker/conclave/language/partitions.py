@@ -8,6 +8,7 @@ from conclave.base.errors import UsageError
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Among, Bool, Map, Range, Var
 from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.party_cuts import is_cut
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
 
@@ -46,6 +47,7 @@ class Partitions(Crashes):
     partitions: how often in a run the network splits in two. It eventually heals.
     broken_links: how often a link fails in one direction. It eventually heals.
     cut_links: how many links are permanently cut in one direction.
+    party_cuts: how often a node is cut off from an external process, which the others spare. It eventually reconnects.
     links: with ``links=any``, every undirected topology is an initial state.
 
     A fault that is off adds no state bits and no rules.
@@ -53,10 +55,12 @@ class Partitions(Crashes):
 
     __has_cut_links__ = flags.CUT_LINKS
     __has_has_link__ = flags.HAS_LINK
+    __has_party_cuts__ = flags.PARTY_CUTS
 
     partitions = Param(0, "partitions of the network in a run", least=0, unlimited=True)
     broken_links = Param(0, "times a link fails in one direction in a run", least=0, unlimited=True)
     cut_links = Param(0, "links permanently cut in one direction in a run", least=0, unlimited=True)
+    party_cuts = Param(0, "times a node is cut off from an external process in a run", least=0, unlimited=True)
     links = Param(Topology.ALL, "links that work: all, or any subset (every topology is checked)")
 
     broken = Map(Crashes.Node, Map(Crashes.Node, Bool))  # broken[i][j]: nothing gets from i to j
@@ -70,6 +74,8 @@ class Partitions(Crashes):
     def reaches(self, i: int, j: int) -> bool:
         """Return whether messages from ``i`` currently get to ``j``."""
         if i not in self.Node or j not in self.Node:
+            if self.__has_party_cuts__ and self.party_cuts != 0:
+                return not is_cut(self, i, j) and not is_cut(self, j, i)
             return True
         is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)
         return is_there and not self.broken[i][j] and not (self.__has_cut_links__ and self.cut_for_good[i][j])

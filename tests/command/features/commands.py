@@ -183,7 +183,7 @@ def _other_faults_off(version: Version) -> list[str]:
     """The rows that have nothing to do with the feature would only take time."""
     faults = (
         "crashes restarts pauses losses partitions wrong_suspicions cuts delays duplicates broken_links cut_links "
-        "hangs preemptions late_starts drift skew"
+        "party_cuts hangs preemptions late_starts drift skew"
     )
     declared = find_model(version.model).declared_parameters
     others = [name for name in faults.split() if name in declared and name not in version.keywords]

@@ -22,6 +22,7 @@ from conclave.language.faults.partial_sends import (
     asks_for_partial_sends,
     last_sent_variables,
 )
+from conclave.language.faults.party_cuts import PARTY_CUTS, has_party_cuts
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
@@ -130,6 +131,10 @@ def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
     elif name == "wrong_suspicions" and isinstance(model, FailureDetector):
         if not source.mentions(*_DETECTOR, f"{name}_left"):
             yield "it never asks suspects(i, j)"
+    elif name == PARTY_CUTS and has_party_cuts(model):
+        is_linked = any(party in links.node for links in model.networks.values() for party in model.party_type or ())
+        if not is_linked and not source.mentions("reaches"):
+            yield "no network links an external process, and no step asks reaches(i, party)"
     elif name in _LINK_FAULTS and isinstance(model, Partitions) and Partitions in owners:
         yield from _reasons_for_links(model, source)
 

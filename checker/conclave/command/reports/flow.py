@@ -279,7 +279,8 @@ def _wrap_label(label: str, width: int, max_width: int) -> list[str]:
 
 def partition_variables(model: Model) -> frozenset[str]:
     """Return the variables whose information the partition labels already show."""
-    return frozenset(("broken", "broken_for_good", "cut_for_good")) if isinstance(model, Partitions) else frozenset()
+    names = ("broken", "broken_for_good", "cut_for_good", "party_is_cut")
+    return frozenset(names) if isinstance(model, Partitions) else frozenset()
 
 
 def _connectivity_label(trace: Trace, state: State) -> str:

@@ -191,7 +191,7 @@ class FaultEvents:
 
     def describe_new_faults(self, step: TraceStep, baseline: State | None) -> Iterator[str]:
         """Describe the partitions and wrong suspicions that hold after a step but not in ``baseline``."""
-        for i, j in product(self.trace.nodes, repeat=2):
+        for i, j in product(self.trace.nodes, (*self.trace.nodes, *(self.trace.model.party_type or ()))):
             if i != j and self.is_unreachable(step.state, i, j) and not self.is_unreachable(baseline, i, j):
                 yield self.describe_partition(i, j, step.number)
             elif self.wrongly_suspects(step.state, i, j) and not self.wrongly_suspects(baseline, i, j):

@@ -36,6 +36,7 @@ from conclave.language.diagnostics.warnings import init_warnings
 from conclave.language.faults.fault_bounds import with_budget
 from conclave.language.faults.partial_sends import last_sent_variables, note_last_steps, unsent_rules
 from conclave.language.faults.party_crashes import crash_rules, party_variables
+from conclave.language.faults.party_cuts import cut_rules, cut_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
@@ -170,7 +171,7 @@ def _bind_variables(model: BoundModel) -> _Initializers:
                     variables[counter] = IntType(0, bound)
                     initializers[counter] = (bound, declaration.position)
 
-    for name, variable_type, initial in (*party_variables(model), *timing_variables(model)):
+    for name, variable_type, initial in (*party_variables(model), *cut_variables(model), *timing_variables(model)):
         variables[name] = variable_type
         initializers[name] = (initial, None)
 
@@ -221,6 +222,7 @@ def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
 def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     rules = list(bound_rules(type(model), model.rule_names, model.networks, resolve=model._resolve, model=model))
     rules += crash_rules(model)
+    rules += cut_rules(model)
     rules += unsent_rules(model)
     if timing_of(model).has_durations:
         _bind_clock(model, rules, initializers)

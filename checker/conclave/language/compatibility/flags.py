@@ -19,6 +19,7 @@ DRIFTED = added("drifted")
 # language/partitions.py
 CUT_LINKS = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
 HAS_LINK = added("has_link")
+PARTY_CUTS = added("party_cuts")
 
 # language/election.py
 CAN_HEAR = added("can_hear", is_observer=True)

@@ -25,6 +25,7 @@ from conclave.language.rules import RuleKind, RuleMark
 _IRREGULAR_NAMES = {
     "suspect_wrongly": "wrong_suspicions",
     "link_fails": "broken_links",
+    "cut_from_party": "party_cuts",
     "lose_segment": "losses",
     "start_comes_late": "late_starts",
     "gain_tick": "drift",

@@ -13,6 +13,7 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.types import BoolType, MapType, Type
+from conclave.language.faults.party_cuts import has_party_cuts
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT
@@ -29,6 +30,7 @@ _REPAIRS = {
     "stop_hanging": ("hangs",),
     "trust_again": ("wrong_suspicions",),
     "reconnect": ("cuts",),
+    "reconnect_party": ("party_cuts",),
 }
 """The steps of the environment that end a fault, with its parameters. A fault may last longer than any timeout."""
 RESUMPTIONS = frozenset(("resume", "stop_hanging"))
@@ -69,11 +71,13 @@ def fairness_for_starvation(model: Any) -> dict[str, Fairness]:
 
 def active_repairs(model: Any) -> set[str]:
     """Return the steps of the environment that end a fault which is turned on."""
-    return {name for name in _repairs_of(type(model)) if any(map(model.parameters.get, _REPAIRS[name]))}
+    return {name for name in _repairs_of(model) if any(map(model.parameters.get, _REPAIRS[name]))}
 
 
-def _repairs_of(cls: type) -> set[str]:
-    return {name for base in cls.__mro__ if is_environment_class(base) for name in _REPAIRS if name in vars(base)}
+def _repairs_of(model: Any) -> set[str]:
+    bases = filter(is_environment_class, type(model).__mro__)
+    declared = {name for base in bases for name in _REPAIRS if name in vars(base)}
+    return declared | {"reconnect_party"} if has_party_cuts(model) else declared
 
 
 def with_endless_ties(model: Any) -> Any:
@@ -93,7 +97,7 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
         return
 
     cls = type(model)
-    repairs = _repairs_of(cls)
+    repairs = _repairs_of(model)
     names = {rule.name for rule in rules}
     for rule in rules:
         mark = mark_value(cls, rule.name) if rule.name in cls.rule_names else None

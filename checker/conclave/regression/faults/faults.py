@@ -26,6 +26,7 @@ from conclave.language.faults.partial_sends import (
     asks_for_partial_sends,
     cuttable_networks,
 )
+from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.model import Model, RuleAction
 from conclave.language.network import ANY, FIFO, Network
 from conclave.language.parameter_text import instantiate
@@ -76,6 +77,7 @@ GENERAL = (
     Fault("pause", {"pauses": 1}),
     Fault("lost message", {"losses": 1}),
     Fault("partition", {"partitions": 1}),
+    Fault("cut from a party", {PARTY_CUTS: 1}),
     Fault("wrong suspicion", {"wrong_suspicions": 1}),
     Fault("crash while sending", {"crashes": 1, PARTIAL_SENDS: True}),
     Fault("lost connection", {"cuts": 1}),
@@ -246,6 +248,8 @@ def _general_parameters(cls: type[Model]) -> set[str]:
     """Return the parameters of the environment's faults that have their usual meaning in a model."""
     inherited = {name for base in cls.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
     names = inherited & cls.declared_parameters.keys() & _OFF.keys()
+    if not cls.declared_parties:
+        names.discard(PARTY_CUTS)
     return {name for name in names if not is_shadowed(cls, name) and not is_leftover_parameter(cls, name)}
 
 

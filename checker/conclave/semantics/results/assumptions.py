@@ -36,6 +36,8 @@ class AssumptionKind(Enum):
     WRITES = "writes"
     SENDS_FOR_OTHERS = "sends for others"
     DETECTOR = "suspects"
+    REACHABLE = "reachable"
+    """The faults of links spare an external process."""
     ENVIRONMENT = "environment"
     """Where the environment of actors or programs departs from a real one. Suites store its version instead."""
 

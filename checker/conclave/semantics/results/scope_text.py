@@ -13,6 +13,7 @@ from conclave.base.numerals import plural
 from conclave.language.classes.overriding import suppressed_steps
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
@@ -92,6 +93,7 @@ _FAULTS = {
     "partitions": ("partition", "partitions"),
     "broken_links": ("broken link", "broken links"),
     "cut_links": ("cut link", "cut links"),
+    PARTY_CUTS: ("cut from an external process", "cuts from external processes"),
     "wrong_suspicions": ("wrong suspicion", "wrong suspicions"),
     SLOW_LINKS: ("slow link", "slow links"),
     "pauses": ("pause", "pauses"),
@@ -159,6 +161,8 @@ def _effective_faults(model: Model) -> list[str]:
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
         if name in _OF_PROGRAMS and not getattr(cls, f"__has_{name}__", False):
+            continue
+        if name == PARTY_CUTS and not (model.declared_parties and getattr(cls, "__has_party_cuts__", False)):
             continue
         if name == SLOW_LINKS:  # without durations, it is the model's own
             if timing_of(model).links:
@@ -237,7 +241,8 @@ def _parameter_phrases(model: Model, method: Method) -> list[str]:
 def _stated_faults(model: Model) -> list[str]:
     """Return nothing for a model that knows no faults."""
     faults = _fault_phrases(model)
-    knows_faults = any(name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS, SLOW_LINKS})
+    general = {*_FAULTS} - {*_OF_PROGRAMS, SLOW_LINKS, PARTY_CUTS}
+    knows_faults = not general.isdisjoint(model.declared_parameters)
     return faults if knows_faults or faults != [NO_FAULTS] else []
 
 

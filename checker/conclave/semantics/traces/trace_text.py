@@ -167,7 +167,7 @@ def format_step(model: Model, step: TraceStep) -> str:
 def budget_names(model: Model) -> frozenset[str]:
     """Return the variables that reports omit: they count remaining faults, or the time between a program's steps."""
     faults = ["crashes", "restarts", "wrong_suspicions", "hangs", "pauses", "drift", "party_crashes", "party_restarts"]
-    faults += ["partitions", "broken_links", "cut_links"]
+    faults += ["partitions", "broken_links", "cut_links", "party_cuts"]
     if isinstance(model, Coordination):
         faults.append("cuts")
 

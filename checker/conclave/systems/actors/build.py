@@ -11,6 +11,7 @@ from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, pu
 from conclave.language.compatibility.additions import additions_of
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.faults.partial_sends import PARTIAL_SENDS
+from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
@@ -48,7 +49,7 @@ def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
     for name, attr in attrs.items():
         is_added = any(name in one.names for one in additions_of(system) if one.owner is system or one.is_observer)
         is_parameter = isinstance(attr, Parameter) and name in system.declared_parameters
-        if hasattr(system, name) and not is_parameter and not is_added and name != PARTIAL_SENDS:
+        if hasattr(system, name) and not is_parameter and not is_added and name not in (PARTIAL_SENDS, PARTY_CUTS):
             place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         party = declared.get(name)

@@ -170,7 +170,7 @@ class ActorAdvisor(Advisor):
             reasons["wrong_suspicions"] = "no actor has asked suspects()"
         if not numbering.has_sent:
             of_links = () if numbering.needs.reads_detector else ("partitions", "broken_links", "cut_links")
-            names = "losses", "duplicates", "order", "delays", *of_links
+            names = "losses", "duplicates", "order", "delays", "party_cuts", *of_links
             reasons |= dict.fromkeys(names, "no actor has sent a message")
         return reasons
 

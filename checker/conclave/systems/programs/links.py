@@ -48,6 +48,7 @@ class ProgramLinks(ActorSystem):
     held_writes = Param(3, "writes that TCP holds back in a fault; with more, the connection is reset", least=0)
     tcp_timeout = Param(0, "seconds for which a link is down before a kernel may give up on it", least=0, most=86_400)
     __has_tcp_timeout__ = flags.TCP_TIMEOUT
+    party_cuts = None  # type: ignore[assignment]  # partitions include these
 
     tcp = Network(Member, carries=ActorSystem.Message)
     broken = Map(Member, Map(Member, Bool))

@@ -48,6 +48,7 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.faults.party_crashes import party_variables
+from conclave.language.faults.party_cuts import cut_declarations
 from conclave.language.model import Model
 from conclave.language.network import Network
 
@@ -99,7 +100,7 @@ def depends_on_n(translator: RuleTranslator, argument: Any) -> bool:
 
 
 def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
-    """Number the external processes after the nodes, and return the variables that track which of them are up."""
+    """Number the external processes after the nodes, and return the variables that track their faults."""
     if not model.declared_parties:
         return {}
 
@@ -113,16 +114,17 @@ def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[A
         end = z3.simplify(end + bound(translator, party.count, party))
         vocabulary.declared[id(party)] = ScalarKind(party.title, z3.IntSort(), low, end, is_party=True)
 
-    all_parties = domains.Range(first, end)
+    all_parties = vocabulary.all_parties = domains.Range(first, end)
     vocabulary.parties = ScalarKind("party", z3.IntSort(), first, end, is_party=True)
     vocabulary.declare(all_parties, vocabulary.parties)
 
+    of_cuts = cut_declarations(model, all_parties)
     variables = {name: (kind, start) for name, kind, start in party_variables(model)}
     if not variables:
-        return {}
+        return of_cuts
     kinds = domains.Range(len(model.declared_parties))
     budgets = {name: start for name, (_, start) in variables.items() if name != "party_is_up"}
-    return {
+    return of_cuts | {
         "party_is_up": domains.Map(all_parties, domains.Bool, True),
         **{name: domains.Map(kinds, domains.Range(max(start) + 1), start) for name, start in budgets.items()},
     }

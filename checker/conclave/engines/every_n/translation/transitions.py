@@ -67,6 +67,7 @@ from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Permutations, Uniform
 from conclave.language.data.weighted import Weighted
 from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.faults.party_cuts import cut_from_party, reconnect_party
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import Pace, RuleKind
@@ -344,7 +345,7 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
         assert rule.function is not None
         mark = mark_of(vocabulary.cls, rule.name)
         for arg in rule.parameters:
-            declared = _crashing_party(vocabulary, rule) if mark is None else mark.value.parameters[arg.name]
+            declared = _process_type(vocabulary, rule, arg.name) if mark is None else mark.value.parameters[arg.name]
             domain = declared.of if isinstance(declared, Uniform) else declared
             arguments.append(_argument(translator, arg.name, domain))
             choices.append((arg, declared, arguments[-1]))
@@ -407,7 +408,10 @@ def _receives(translator: RuleTranslator, name: str, target: Term) -> Term:
     return z3.And([z3.Not(translator.kind(domain).contains(target)) for domain in domains if domain is not None])
 
 
-def _crashing_party(vocabulary: Vocabulary, rule: Rule) -> Any:
+def _process_type(vocabulary: Vocabulary, rule: Rule, parameter: str) -> Any:
+    """Return the type of a parameter of a rule that binding has added for external processes."""
+    if rule.function in (cut_from_party, reconnect_party):
+        return vocabulary.all_parties if parameter == "party" else vocabulary.nodes
     parties = vocabulary.cls.declared_parties.values()
     return next(p for p in parties if rule.name in (f"{verb}_{p.name}".lower() for verb in ("crash", "restart")))
 

@@ -62,7 +62,7 @@ class Vocabulary:
     ``min_int_limit``: the least ``INT_LIMIT`` of an instance, which the initial values need.
     ``obstacles``: if it is a list, untranslatable statements are added to it and skipped.
     ``unexamined``: the statements that are skipped because they read the result of an obstacle.
-    ``parties``: the type of all external processes.
+    ``parties``: the type of all external processes, which ``all_parties`` declares.
     """
 
     cls: type[Any]
@@ -93,6 +93,7 @@ class Vocabulary:
     obstacles: list[ModelMistake] | None = None
     unexamined: list[Position] = field(default_factory=list)
     parties: ScalarKind | None = None
+    all_parties: Domain[Any] | None = None
     fresh_ids: Iterator[int] = field(default_factory=count)
     _keep_alive: list[object] = field(default_factory=list)
 

@@ -15,6 +15,7 @@ from conclave.language.data.domains import Domain, is_same_domain
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf, Type
 from conclave.language.faults.partial_sends import last_sent_variables
+from conclave.language.faults.party_cuts import cut_declarations
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.timeouts.expansion import DUE, due_declaration
@@ -42,7 +43,8 @@ def declaration_of(model: Model, name: str) -> Any:
     clock = timing_of(model)
     if name in clock.variables:
         return clock.variables[name].declaration
-    return model.declared_variables.get(last_sent_variables(model).get(name, name))
+    declared = model.declared_variables | cut_declarations(model, domains.Bool)  # any type that holds no node
+    return declared.get(last_sent_variables(model).get(name, name))
 
 
 def message_types(system: TransitionSystem, label: int) -> tuple[Any, Type]:

@@ -1,0 +1,31 @@
+"""Names the external processes that the faults of links spare, since a reader would take them to be covered."""
+
+from collections.abc import Iterator
+
+from conclave.language.coordination import Coordination
+from conclave.language.faults.party_cuts import has_party_cuts
+from conclave.language.model import Model
+from conclave.language.partitions import Partitions, Topology
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+
+
+def assumed_reachable(model: Model) -> Iterator[Assumption]:
+    if not isinstance(model, Partitions) or Traits.of(model).has_live_runs:  # any link of a program can fail
+        return
+    has_cut_links = model.__has_cut_links__ and model.cut_links
+    links_fail = model.partitions or model.broken_links or has_cut_links or model.links is Topology.ANY
+    if links_fail and isinstance(model, Coordination) and not model.cuts:
+        yield _reachable("the service", "when links between nodes fail; cuts=1 cuts a node off from it")
+
+    for party in model.declared_parties.values():
+        member = party.resolve(model.parameters, model).first
+        if links_fail and not has_party_cuts(model):
+            yield _reachable(party.title, "when links between nodes fail; party_cuts=1 cuts a node off from it")
+        elif has_party_cuts(model) and all(links.excludes(member) for links in model.networks.values()):
+            yield _reachable(party.title, "for steps that do not ask reaches(i, party), since it has no network")
+
+
+def _reachable(title: str, circumstances: str) -> Assumption:
+    subject = title.replace(":", "")
+    return Assumption(AssumptionKind.REACHABLE, subject, text=f"{title} stays reachable {circumstances}")
