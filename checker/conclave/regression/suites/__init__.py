@@ -7,7 +7,7 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
 2. ``compare.py`` writes an entry for each expectation into a ledger (``ledger.py``), from which alone the outcome is
    read. ``weaker_proofs.py`` notices a proof that assumes more than the recorded one.
 3. For an older suite, ``earlier_questions.py`` asks what its version asked, and ``excuses.py`` turns what only a later
-   version finds into warnings.
+   version finds into warnings. ``corrected_results.py`` says why a recorded result was wrong.
 
 With ``--record``, ``record.py`` writes the results back. ``comparison_files.py`` compares the costs of two
 configurations. ``grid.py`` makes configurations of the ranges on a command line.

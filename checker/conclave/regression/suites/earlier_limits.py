@@ -32,6 +32,8 @@ _FORMS = {
 
 def was_compared(assumption: Assumption, configuration: Configuration, recorded: Collection[str]) -> bool:
     """Return whether the version that recorded a configuration would have noticed that an assumption is new."""
+    if assumption.kind is AssumptionKind.REACHABLE and configuration.may_predate("0.10.0"):
+        return False
     if configuration.is_recorded and not configuration.may_predate("0.9.0"):
         return True
     if assumption.kind is AssumptionKind.ALMOST_SURE:

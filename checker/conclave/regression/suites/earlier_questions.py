@@ -47,7 +47,7 @@ def earlier_questions(checked: SuiteResult) -> dict[str, str]:
     """Map each property that needs another search to the name of its earlier form."""
     config = checked.configuration
     result = checked.run
-    if result is None or checked.interrupted or not config.is_of_earlier_version:
+    if result is None or checked.interrupted or config.is_shipped or not config.may_predate("0.9.0"):
         return {}
 
     forms = _earlier_forms(config, result.model)

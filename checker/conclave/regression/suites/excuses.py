@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from conclave.language.data.types import OptionalType, RecordType
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.regression.suites.compare import verdict_entries
+from conclave.regression.suites.corrected_results import explain_difference
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.result import SuiteResult
@@ -75,7 +76,8 @@ def _excused(difference: _Difference, verdict: Verdict | None) -> Entry:
         return difference.entry
     corrections = (_later_doubt, _lack_of_ballots, _liveness_at_horizon, _missed_vacuity, _false_alarm)
     excuses = (explain(difference, verdict) for explain in corrections if verdict is not None)
-    return _with_excuse(difference.entry, next(filter(None, excuses), _other_sizes(difference)))
+    excuse = next(filter(None, excuses), None) or _other_sizes(difference) or _corrected_figure(difference)
+    return _with_excuse(difference.entry, excuse)
 
 
 def _with_excuse(entry: Entry, excuse: str | None) -> Entry:
@@ -91,11 +93,20 @@ def _other_sizes(difference: _Difference) -> str | None:
     return None
 
 
+def _corrected_figure(difference: _Difference) -> str | None:
+    """Only for a figure that guarantees nothing. A rule that has become dead may leave a proof empty."""
+    entry = difference.entry
+    is_size = entry.topic is Topic.SIZE and entry.actual != "never enabled"
+    if is_size or (entry.topic is Topic.COST and entry.expected == "unbounded"):
+        return explain_difference(difference.configuration, difference.run, entry)
+    return None
+
+
 def _false_alarm(difference: _Difference, verdict: Verdict) -> str | None:
     config = difference.configuration
     if verdict.outcome is not Outcome.HOLDS or difference.entry.topic is not Topic.OUTCOME:
         return None
-    if not config.is_of_earlier_version:
+    if not config.may_predate("0.9.0"):
         return None
 
     # A model error keeps the other properties from being decided.
@@ -118,7 +129,8 @@ def _later_doubt(difference: _Difference, verdict: Verdict) -> str | None:
     is_weaker = any(entry.status is Status.DIFFERS for entry in assumption_entries(config, difference.run, answer))
     if answer.outcome is not difference.expected or is_weaker:
         return None
-    return f"versions before {verdict.unknown_since} did not make the test that leaves this open"
+    correction = explain_difference(config, difference.run, difference.entry)
+    return correction or f"versions before {verdict.unknown_since} did not make the test that leaves this open"
 
 
 def _lack_of_ballots(difference: _Difference, verdict: Verdict) -> str | None:

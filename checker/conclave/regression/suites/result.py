@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from conclave.base.errors import Position
 from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.regression.suites.corrected_results import explain_difference
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -78,12 +79,13 @@ class SuiteResult:
         return [ModelWarning("unrecorded", problem, remedy, config.position)] if texts else []
 
     @property
-    def corrections(self) -> list[Correction]:
-        """Corrections to shipped models that may explain the differences."""
+    def corrections(self) -> list[Correction | str]:
+        """Corrections to shipped models and to Conclave that may explain the differences."""
         config = self.configuration
         if self.run is None or not self.differences or config.is_shipped:
             return []
-        return [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
+        of_models = [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
+        return [*of_models, *filter(None, (explain_difference(config, self.run, one) for one in self.differences))]
 
     @property
     def interrupted(self) -> bool:

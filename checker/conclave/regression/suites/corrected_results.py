@@ -1,0 +1,86 @@
+"""The results that versions before 0.10.0 got wrong: in which models, and why.
+
+A suite does not store its model, so a correction cannot be told from an edit. Each condition is therefore as narrow as
+the bound model allows, and ``excuses.py`` lets no other verdict pass on its account.
+"""
+
+from collections.abc import Iterator
+from typing import Any
+
+from conclave.language.classes.marks import mark_value
+from conclave.language.coordination import Coordination
+from conclave.language.faults.clocks import Clocks
+from conclave.language.params import PerNodeParameter
+from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
+from conclave.regression.suites.ledger import Entry, Topic
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.results.model_properties import temporal_properties
+from conclave.semantics.results.verdict import Outcome, Run
+
+
+def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:
+    """Return a sentence with the corrections that may have caused a difference, if there are any."""
+    if not configuration.may_predate("0.10.0") or entry.topic in (Topic.COVERAGE, Topic.REASON):
+        return None
+    mistakes = [*_of_verdicts(run, entry)]
+    if timing_of(run.model).has_durations:
+        mistakes += [*_of_outages(run.model, entry), *_of_runs(run.model)]
+    if not mistakes:
+        return None
+    return f"if the model is unchanged, the recorded result was wrong: before 0.10.0, {'; '.join(mistakes)}"
+
+
+def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
+    verdict = next((one for one in run.verdicts if one.property == entry.about), None)
+    if verdict is None or entry.topic is not Topic.OUTCOME:
+        return
+    timing = timing_of(run.model)
+    is_temporal = any(prop.name == entry.about for prop in temporal_properties(run.model))
+    if entry.about == "stability" and verdict.outcome is Outcome.VIOLATED:
+        yield "a leader whom its followers had left did not count as deposed"
+    if is_temporal and timing.random_timeouts(run.model.rules) and verdict.outcome is not Outcome.HOLDS:
+        yield "ties were assumed to stop even if chance does not stop them"
+    if verdict.beyond or (verdict.horizon and verdict.unknown_since == "0.10.0"):
+        yield "a bound could hide a violation, if it was a constant or stopped time"
+
+
+def _of_outages(model: Any, entry: Entry) -> Iterator[str]:
+    """With ``leader_within``, the time without a leader is a part of the state."""
+    timing = timing_of(model)
+    is_figure = entry.topic is Topic.COST and entry.about == "recovery"
+    is_counted = entry.topic is Topic.SIZE and timing.leader_within is not None
+    if not (is_figure or is_counted or entry.about == "leader within"):
+        return
+    if timing.random_timeouts(model.rules):
+        yield "a tie restarted the time without a leader"
+    if isinstance(model, Coordination) and (model.cuts or model.restarts):
+        yield "the time without a leader counted during a lost connection"
+    if {*model.__unsure_repairs__} - {"heal", "reconnect"}:
+        yield "the time without a leader did not count during a fault that never ends"
+
+
+def _of_runs(model: Any) -> Iterator[str]:
+    """These change the states, and so any result."""
+    timing = timing_of(model)
+    given = model.parameters
+    is_suspended = bool(given.get("pauses") or given.get("hangs"))
+    if timing.links and (given[SLOW_LINKS] or is_suspended) and not given[LONGEST_STALL] and _has_longer_stall(model):
+        yield "a stall or a pause ended before a node that counts its timeouts gave up"
+    if len(timing.links) > 1 and given[SLOW_LINKS]:
+        yield "a stall held up only one of the networks between two nodes"
+    if not all(timeout.has_deadline for timeout in timing.timeouts.values()):
+        yield "a timeout without after= lasted at least one tick"
+    has_own_hangs = given.get("hangs") and not getattr(model, "__has_hangs__", False)
+    if timing.links and is_suspended and (has_own_hangs or not isinstance(model, Clocks)):
+        yield "a model's own rule resume or stop_hanging had a deadline"
+    if any(isinstance(mark_value(type(model), name).after, PerNodeParameter) for name in timing.timeouts):
+        yield "after= read the values of a parameter for each node as a range"
+
+
+def _has_longer_stall(model: Any) -> bool:
+    """The default of 0.9.0 outlasted each timeout and each ``Timer`` once."""
+    timing = timing_of(model)
+    timeouts = [one.most for name, one in timing.timeouts.items() if mark_value(type(model), name).after is not None]
+    timers = {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
+    return bool(timing.longest_stall != sum(timeouts) + sum(timers.values()) + 1)
