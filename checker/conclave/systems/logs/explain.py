@@ -42,7 +42,7 @@ from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 from conclave.systems.logs.value_matching import NodeNames, check_event
 
-RARE_FAULTS = ("duplicates", "partitions", "broken_links", "cut_links", "pauses", "hangs", "drift")
+RARE_FAULTS = ("duplicates", "partitions", "broken_links", "cut_links", "party_cuts", "pauses", "hangs", "drift")
 """Faults that are off by default: logs cannot distinguish them from wrong suspicions and lost messages."""
 
 STEP_BUDGET = 30_000
