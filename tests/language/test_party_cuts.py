@@ -25,8 +25,10 @@ from conclave import (
     when,
 )
 from conclave.checking.loading.find_model import find_model
+from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.errors import UsageError
 from conclave.regression.faults.faults import faults_of
+from conclave.semantics.compiler.compile import compile_model
 from tests.random_cases import cases, large
 
 
@@ -153,6 +155,11 @@ def test_a_cut_outlasts_a_timeout_without_a_duration() -> None:
             super().free(s, i)
 
     assert check(Patient, properties="uniqueness", n=2, party_cuts=1, early_timeouts=0).violated
+
+
+def test_the_nodes_stay_symmetric() -> None:
+    system = compile_model(Row(party_cuts=2), [])
+    assert SymmetryProver(system, Row.Node).is_symmetry((1, 2, 0))
 
 
 def test_an_actor_is_cut_off() -> None:

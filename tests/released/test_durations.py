@@ -52,6 +52,8 @@ def test_a_suite_that_was_right_passes(suite: str, capsys: Capture) -> None:
         large("client", EXIT_OK, "counted during a lost connection"),
         large("mixed", EXIT_OK, "lasted at least one tick"),
         ("deserted", EXIT_FAILED, "did not count as deposed"),
+        large("counting", EXIT_FAILED, "counts its timeouts"),
+        large("raft", EXIT_OK, "no tie during an outage"),
         large("redundant", EXIT_FAILED, "only one of the networks"),
     ],
 )

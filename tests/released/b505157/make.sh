@@ -68,6 +68,8 @@ suite client client.py "cuts = 1, crashes = 1"
 suite deserted standby.py:Deserted "slow_links = 0"
 suite redundant standby.py:Redundant "slow_links = 1"
 suite mixed standby.py:Mixed "slow_links = 0"
+suite counting standby.py:Counting "slow_links = 1"
+suite raft raft-timed "n = 2, slow_links = 0, leader_within = 400"
 
 conclave new team
 rm test_team.py

@@ -104,3 +104,18 @@ class Peeking(Standby):
 
     def is_leader(self, i):
         return self.leads[i] and (i == 1 or not self.leads[1])
+
+
+class Counting(Standby):
+    """The standby waits for three silences in a row."""
+
+    missed = Map(Election.Node, int)
+
+    def on_beat(self, i, sender, message):
+        super().on_beat(i, sender, message)
+        self.missed[i] = 0
+
+    def take_over(self, i):
+        when(not self.leads[i])
+        self.missed[i] += 1
+        self.leads[i] = self.missed[i] == 3

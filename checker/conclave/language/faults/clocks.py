@@ -11,6 +11,7 @@ from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
 from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.links import NoEffect
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, Pace, RuleKind, RuleMark, fault, rule, when
 from conclave.language.timeouts.budget import has_timeouts
@@ -66,9 +67,11 @@ def _may_drift(model: Clocks) -> bool:
 
 def _drift_budget(model: Clocks) -> int:
     if model.drift and not _may_drift(model):
-        raise IdleParameter(
+        raise NoEffect(
+            "drift",
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
-            "clock, as Timer(Node, most=3) and @timeout(i=Node, after=3) do"
+            "clock, as Timer(Node, most=3) and @timeout(i=Node, after=3) do",
+            "no timer runs on the clock of a node",
         )
     return max(model.drift, 0)
 

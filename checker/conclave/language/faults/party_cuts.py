@@ -38,7 +38,7 @@ def cut_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     yield _LEFT, IntType(0, budget), budget
 
 
-def cut_declarations(model: Any, parties: Domain[Any]) -> dict[str, Domain[Any]]:
+def cut_declarations(model: Any, parties: Domain[Any]) -> dict[str, Any]:
     """Return the variables as a user would declare them, given a type of all external processes."""
     if not has_party_cuts(model):
         return {}

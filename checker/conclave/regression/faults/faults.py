@@ -114,7 +114,6 @@ _ACTION_BUDGETS = {RuleAction.LOSE: "losses", RuleAction.DUPLICATE: "duplicates"
 _REFUSALS = {
     "pauses": "no step with prompt=True races with a timer",
     "hangs": "no step has may_hang=True",
-    "drift": "no timer runs on the clock of a node",
 }
 """Why a model refuses the parameter, more briefly than its error message says it."""
 

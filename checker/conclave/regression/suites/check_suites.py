@@ -191,7 +191,9 @@ def bound_model(configuration: Configuration) -> Model:
             bound = instantiate(model, parameters)
             break
         except NoEffect as refusal:
-            if not configuration.sizes:  # a recorded suite may be of a release that accepted such parameters
+            # A recorded suite may be of a release that accepted such parameters.
+            was_accepted = configuration.may_predate("0.10.0") if refusal.parameter == "drift" else configuration.sizes
+            if not was_accepted or refusal.parameter not in parameters:
                 raise
             del parameters[refusal.parameter]
             ignored.append(_ignored(refusal, configuration))

@@ -26,6 +26,7 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
 
 _CHECKED = "to be checked"
@@ -163,6 +164,8 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
 
     if name == _RECOVERY and configuration.without_leader:
         actual = str(verdict.failover or "nothing counted")
+        if configuration.may_predate("0.10.0") and actual == f"{configuration.without_leader} {WITHOUT_TIES}":
+            actual = configuration.without_leader  # no figure of these versions included a tie
         yield compared(Topic.COST, "longest time without a leader", configuration.without_leader, actual, name)
 
     if verdict.vacuous and name not in configuration.vacuous:

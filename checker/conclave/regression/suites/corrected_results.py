@@ -9,9 +9,10 @@ from typing import Any
 
 from conclave.language.classes.marks import mark_value
 from conclave.language.coordination import Coordination
-from conclave.language.faults.clocks import Clocks
+from conclave.language.data.sizes import size_overrides
 from conclave.language.params import PerNodeParameter
-from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.clock import PATIENCE
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.suites.ledger import Entry, Topic
 from conclave.regression.suites.suite import Configuration
@@ -64,23 +65,14 @@ def _of_runs(model: Any) -> Iterator[str]:
     """These change the states, and so any result."""
     timing = timing_of(model)
     given = model.parameters
-    is_suspended = bool(given.get("pauses") or given.get("hangs"))
-    if timing.links and (given[SLOW_LINKS] or is_suspended) and not given[LONGEST_STALL] and _has_longer_stall(model):
+    if size_overrides(model).get(PATIENCE):
         yield "a stall or a pause ended before a node that counts its timeouts gave up"
     if len(timing.links) > 1 and given[SLOW_LINKS]:
         yield "a stall held up only one of the networks between two nodes"
     if not all(timeout.has_deadline for timeout in timing.timeouts.values()):
         yield "a timeout without after= lasted at least one tick"
-    has_own_hangs = given.get("hangs") and not getattr(model, "__has_hangs__", False)
-    if timing.links and is_suspended and (has_own_hangs or not isinstance(model, Clocks)):
+    is_suspended = given.get("pauses") or given.get("hangs")
+    if timing.links and is_suspended and not timing.limits_pauses:
         yield "a model's own rule resume or stop_hanging had a deadline"
     if any(isinstance(mark_value(type(model), name).after, PerNodeParameter) for name in timing.timeouts):
         yield "after= read the values of a parameter for each node as a range"
-
-
-def _has_longer_stall(model: Any) -> bool:
-    """The default of 0.9.0 outlasted each timeout and each ``Timer`` once."""
-    timing = timing_of(model)
-    timeouts = [one.most for name, one in timing.timeouts.items() if mark_value(type(model), name).after is not None]
-    timers = {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
-    return bool(timing.longest_stall != sum(timeouts) + sum(timers.values()) + 1)

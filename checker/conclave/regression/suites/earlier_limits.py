@@ -20,6 +20,8 @@ from conclave.semantics.results.verdict import Verdict
 _MAX_LENGTH = 40
 """Longer definitions were recorded as a digest."""
 
+_NEW_IN_0_10 = (AssumptionKind.REACHABLE, AssumptionKind.UNTIED_OUTAGES)
+
 _FORMS = {
     r"runs without a model error": LimitKind.MODEL_ERRORS.value,
     r"runs without a model error, with .*": LimitKind.OPEN_SIZE.value,
@@ -32,7 +34,7 @@ _FORMS = {
 
 def was_compared(assumption: Assumption, configuration: Configuration, recorded: Collection[str]) -> bool:
     """Return whether the version that recorded a configuration would have noticed that an assumption is new."""
-    if assumption.kind is AssumptionKind.REACHABLE and configuration.may_predate("0.10.0"):
+    if assumption.kind in _NEW_IN_0_10 and configuration.may_predate("0.10.0"):
         return False
     if configuration.is_recorded and not configuration.may_predate("0.9.0"):
         return True
