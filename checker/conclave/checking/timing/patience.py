@@ -61,7 +61,8 @@ class Patience(NamedTuple):
 
 
 def patience_of(model: Model) -> Patience:
-    return _patience(type(model), tuple(pair for pair in model.parameters.items() if pair[0] != SIZES))
+    cls: type = type(model)
+    return _patience(cls, tuple(pair for pair in model.parameters.items() if pair[0] != SIZES))
 
 
 @lru_cache(maxsize=4)
@@ -86,7 +87,7 @@ class _Survey:
         self._runs = SoloRuns(model, extensible, self._note_reaction)
         self._everyone = {*parties(model), *self._runs.timers} - {None}
         nodes = model.Node if isinstance(model, Election) and type(model).is_leader is not Election.is_leader else ()
-        self._leads = {node: partial(leads, i=node) for node in nodes}
+        self._leads: dict[Plain, Callable[[Any], Any]] = {node: partial(leads, i=node) for node in nodes}
         self._invariants = [p.function for p in invariants_of(model) if may_interpret_first(model, [p.function])]
 
         self._reactions: dict[Hashable, tuple[Plain, Step, State, State]] = {}

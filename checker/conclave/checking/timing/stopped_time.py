@@ -32,8 +32,8 @@ def withhold_if_time_stops(request: Request, result: Run, ask: Ask) -> Run:
         explored = ask_explorer(request, model, NO_MODEL_ERROR.name, ask)
         if not explored.is_proof:
             problem = "a bound may stop time, and only --bounded accepts that without all states"
-            stop = Stop(explored.cause or Cause.HORIZON, f"{problem}: {explored.reason}", since="0.10.0")
-            return withheld(result, stop, lambda verdict: may_outrun_timers(request, verdict))
+            unfinished = Stop(explored.cause or Cause.HORIZON, f"{problem}: {explored.reason}", since="0.10.0")
+            return withheld(result, unfinished, lambda verdict: may_outrun_timers(request, verdict))
         proofs = [replace(proof, outrun=explored.outrun) if proof.horizon else proof for proof in proofs]
 
     stops = {proof.property: stop for proof in proofs if (stop := _stop(request, proof))}
