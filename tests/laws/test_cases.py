@@ -1,0 +1,76 @@
+"""The right answers for models that invite a wrong one. Each file in ``cases/`` gives the reason for its answer."""
+
+from pathlib import Path
+
+import pytest
+
+from conclave.errors import ModelMistake, UsageError
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Figure, Question, answer
+from tests.laws.relations import require
+
+pytestmark = pytest.mark.soundness
+
+NO_PROOF = {VIOLATED, UNKNOWN}
+"""For a property that is violated only after a bound has stopped time."""
+
+VERDICTS = [
+    ("annotated_bound", {"n": 2}, "uniqueness", NO_PROOF),
+    ("counted_probes", {"pauses": 1}, "uniqueness", {VIOLATED}),
+    ("counted_probes", {"pauses": 1, "slow_links": 0}, "uniqueness", {VIOLATED}),
+    ("counted_probes", {"slow_links": 0}, "uniqueness", {HOLDS}),
+    ("jitter_standby", {}, "recovery", {VIOLATED}),
+    ("jitter_standby", {"latency": 0}, "recovery", {HOLDS}),
+    ("lock_delay", {"leader_within": 500}, "leader within", {VIOLATED}),
+    ("lock_delay", {"leader_within": 3200}, "leader within", {HOLDS}),
+    ("missed_beats", {}, "uniqueness", {VIOLATED}),
+    ("missed_beats", {"pauses": 1, "slow_links": 0}, "uniqueness", {VIOLATED}),
+    ("missed_beats", {"slow_links": 0}, "uniqueness", {HOLDS}),
+    ("never_leads", {"leader_within": 10_000}, "leader within", NO_PROOF),
+    ("numbered_beats", {"partitions": 1, "wait": 2000}, "uniqueness", NO_PROOF),
+    ("numbered_beats", {"partitions": 1, "wait": 2000}, "recovery", NO_PROOF),
+    ("numbered_beats", {"partitions": 1, "wait": 2000}, "no dead end", NO_PROOF),
+    ("numbered_beats", {"slow_links": 1, "wait": 400}, "recovery", NO_PROOF),
+    ("numbered_beats", {}, "uniqueness", {HOLDS}),
+    ("own_resume", {"slow_links": 0}, "never gives up", {VIOLATED}),
+    ("short_overlap", {}, "uniqueness", {VIOLATED}),
+    ("short_overlap", {"lease": 8810}, "uniqueness", {HOLDS}),
+    ("two_networks", {}, "uniqueness", {VIOLATED}),
+    ("two_networks", {"slow_links": 0}, "uniqueness", {HOLDS}),
+    ("unrelated_timer", {}, "uniqueness", {VIOLATED}),
+]
+
+
+def case(name: str) -> Question:
+    return Question(Path(__file__).with_name("cases").joinpath(f"{name}.py").read_text(encoding="utf-8"))
+
+
+@pytest.mark.parametrize(("name", "parameters", "asked", "right"), VERDICTS)
+def test_the_verdict_is_right(name: str, parameters: dict[str, int], asked: str, right: set[str]) -> None:
+    question = case(name).given(**parameters).about(asked)
+    found = answer(question).verdicts[asked]
+    require(found in right, f"{asked}: {found}, instead of {' or '.join(sorted(right))}", question)
+
+
+@pytest.mark.parametrize("parameters", [{}, {"n": 2, "resolution": 50}])
+def test_a_tie_does_not_restart_the_time_without_a_leader(parameters: dict[str, int]) -> None:
+    question = case("lock_delay").given(**parameters)
+    require(answer(question).figure == Figure(3200), "the figure is not 3200", question)
+
+
+def test_drift_without_a_clock_that_drifts_gets_a_refusal_or_a_warning() -> None:
+    question = case("idle_drift").given(drift=200).about("uniqueness")
+    try:
+        remarks = answer(question).warnings
+    except UsageError as refusal:
+        remarks = (str(refusal),)
+    require(any("drift" in remark for remark in remarks), "no remark on drift", question)
+
+
+def test_the_waits_of_two_nodes_are_no_range() -> None:
+    question = case("own_wait").given(wait=(100, 400)).about("uniqueness")
+    try:
+        found = answer(question).verdicts["uniqueness"]
+    except ModelMistake as refusal:
+        assert "claim" in str(refusal)
+    else:
+        require(found == HOLDS, f"uniqueness: {found}", question)
