@@ -36,14 +36,14 @@ def test_a_finer_resolution_makes_nothing_worse(name: str) -> None:
         assert_nothing_gets_worse(question, question.given(resolution=finer))
 
 
-@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), "Bounded-19 Bids-0 lease,n=2,drift=1"))
+@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), "Bounded-19 Lock-6 Bids-0 lease,n=2,drift=1"))
 def test_a_higher_bound_makes_nothing_worse(name: str) -> None:
     """With durations, the higher bound lets time pass until the longest timeout expires."""
     question = subject(name)
     assert_nothing_gets_worse(question, with_higher_bounds(question, 8 if name in TIMED else 1))
 
 
-@pytest.mark.parametrize("name", chosen(filter(can_stall, TIMED), "Probes-11 Watchdog-0"))
+@pytest.mark.parametrize("name", chosen(filter(can_stall, TIMED), "Probes-11 Watchdog-8"))
 def test_a_stall_ten_times_as_long_makes_nothing_worse(name: str) -> None:
     """A ✓ that states no limit is about stalls of any length."""
     question = subject(name)

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, VIOLATED, Figure, answer
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Figure, answer
 from tests.laws.relations import assert_no_violation_is_lost, assert_same_verdicts, require
 from tests.laws.subjects import ALL, TIMED, chosen, generated, member, subject
 
@@ -24,18 +24,20 @@ def test_a_property_alone_has_the_verdict_that_it_has_among_all(name: str) -> No
 
 @pytest.mark.parametrize("name", chosen(TIMED, "Lock-1 Lease-3 raft_timed,n=2,slow_links=0"))
 def test_leader_within_holds_exactly_from_the_figure_on(name: str) -> None:
+    """If the figure is "at least", a bound may stop time before the limit. That allows unknown, but no ✓ below it."""
     question = subject(name)
     figure = answer(question).figure
     if figure is None or not figure.time:
         return
 
-    expected = {figure.time - 1: VIOLATED}
     if figure.is_exact:
-        expected[figure.time] = HOLDS
-    for limit, verdict in expected.items():
+        expected = {figure.time - 1: {VIOLATED}, figure.time: {HOLDS}}
+    else:
+        expected = {figure.time - 1: {VIOLATED, UNKNOWN}}
+    for limit, right in expected.items():
         limited = question.given(leader_within=limit).about("leader within")
         found = answer(limited).verdicts["leader within"]
-        require(found == verdict, f"leader within {limit}: {found}, with {figure}", question, limited)
+        require(found in right, f"leader within {limit}: {found}, with {figure}", question, limited)
 
 
 @pytest.mark.parametrize("more", ["latency", "slow_links"])
