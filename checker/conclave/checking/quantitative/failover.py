@@ -95,14 +95,22 @@ class _Outages:
         return longest_stretch(self._graph, self._untied.depth < 0, self._is_untied, counted, self._runs.trimmed)
 
     def have_endless_ties(self) -> bool:
-        """Return whether an outage can repeat a tie, or go on from one until a bound ends it."""
+        """Return whether an outage can repeat a tie, or ties add whole rounds to it until a bound ends it."""
         part = self._part
         ties = Moves.of(part).where(part.labeled(self._is_tie))
-        if exists_until(part, self._is_cut_off)[ties.targets].any():
-            return True
         region = region_of(self._is_leaderless)
         component = find_sccs(part.offsets, part.targets, region, ties.sources.astype(np.int64)).component
-        return bool((component[ties.sources] == component[ties.targets]).any())
+        if (component[ties.sources] == component[ties.targets]).any():
+            return True
+        if not exists_until(part, self._is_cut_off)[ties.targets].any():
+            return False
+
+        model = self._runs.exploration.model
+        clock = timing_of(model)
+        one_round = min(clock.waits.get(name, 0) for name in clock.random_timeouts(model.rules))
+        tied = self.longest().value
+        untied = self.longest_without_ties().value
+        return tied is not None and untied is not None and tied >= untied + one_round
 
     def have_forced_ties(self, longest: int) -> bool:
         """Return whether leaving out the ties would leave out outages that are long for another reason."""

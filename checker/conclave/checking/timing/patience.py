@@ -39,6 +39,7 @@ from conclave.semantics.interpreter.growth import (
     shape_of,
 )
 from conclave.semantics.interpreter.parties import parties
+from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.specs.election import leads
 
 _MAX_STARTS = 12
@@ -137,6 +138,9 @@ class _Survey:
                     victims = self._runs.timers if rule.subject is None else [step.arguments[rule.subject].value]
                     for process in victims:
                         self._note_reaction(process, step, state, after)
+                    # A fault of the model's own may change the answers, as an outage of a store does.
+                    for process in () if belongs_to_environment(rule) else self._runs.timers:
+                        self._run(process, after, ())
                     self._suffer_faults(after, times - 1)
 
     def _note_reaction(self, process: Plain, step: Step, before: State, after: State) -> None:

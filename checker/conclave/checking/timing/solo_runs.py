@@ -92,13 +92,15 @@ class SoloRuns:
         self._reactions = [rule for rule in own if rule.expiry is None and rule.kind is not RuleKind.FAULT]
         self._has_leases = any(timer.variable not in clock.variables for timer in bound_timers(lifted))
         self.timers: dict[Plain, list[RuleTimer]] = {}
-        """By process; None has those of no process."""
+        """By process. Those of no process may belong to one or to several, so None has all, and each is its own."""
 
         # Between events, links are empty and each timer seems to have waited, so that a restart shows.
         self.transient = {name: lifted.variables[name].first for name in (*clock.variables, *lifted.networks)}
         for timer in clock.timers.values():
             if not belongs_to_environment(timer.timeout.rule):
                 self.timers.setdefault(timer.process and timer.process.value, []).append(timer)
+                if timer.process is None:
+                    self.timers[timer] = [timer]
                 self.transient[timer.timeout.waited] = with_entry(
                     self.transient[timer.timeout.waited], timer.indices, 1
                 )
