@@ -37,6 +37,15 @@ VERDICTS = [
     ("two_networks", {}, "uniqueness", {VIOLATED}),
     ("two_networks", {"slow_links": 0}, "uniqueness", {HOLDS}),
     ("unrelated_timer", {}, "uniqueness", {VIOLATED}),
+    ("jitter_with_term", {}, "recovery", NO_PROOF),
+    ("lease_age", {}, "uniqueness", {VIOLATED}),
+    ("manual_failover", {}, "uniqueness", {VIOLATED}),
+    ("monitor_then_standby", {}, "uniqueness", {VIOLATED}),
+    ("quorum_of_misses", {"pauses": 1}, "uniqueness", {VIOLATED}),
+    ("ranged_lock_delay", {"leader_within": 500}, "leader within", NO_PROOF),
+    ("untimed_lock_delay", {"leader_within": 500}, "leader within", NO_PROOF),
+    ("timestamps", {"limit": 30, "partitions": 1}, "uniqueness", NO_PROOF),
+    ("unanswered_pings", {}, "uniqueness", NO_PROOF),
 ]
 
 

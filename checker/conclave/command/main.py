@@ -20,7 +20,7 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any
 
-from conclave.base.deadline import handle_sigterm
+from conclave.base.deadline import GaveUp, handle_sigterm
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.version import VERSION
@@ -156,6 +156,9 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
             return _report_crash()
         on_finished()
         print("conclave: interrupted", file=sys.stderr)
+        return EXIT_FAILED
+    except GaveUp as problem:
+        print(f"conclave: {problem}", file=sys.stderr)
         return EXIT_FAILED
     except MemoryError:
         print("conclave: out of memory; free some, or allow more address space (ulimit -v)", file=sys.stderr)

@@ -24,6 +24,7 @@ from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.language.formulas.formula import Atom
 from conclave.language.model import Rule
 from conclave.language.rules import Pace, RuleKind
+from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import Timing, timing_of
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.horizon import HORIZONS
@@ -90,9 +91,8 @@ class _Outages:
     def longest(self) -> Extremum:
         return longest_stretch(self._graph, ~self._is_leaderless, self._goes_on, self._is_tick, self._runs.trimmed)
 
-    def longest_without_ties(self, counted: BoolArray | None = None) -> Extremum:
-        counted = self._is_tick if counted is None else counted
-        return longest_stretch(self._graph, self._untied.depth < 0, self._is_untied, counted, self._runs.trimmed)
+    def longest_without_ties(self) -> Extremum:
+        return longest_stretch(self._graph, self._untied.depth < 0, self._is_untied, self._is_tick, self._runs.trimmed)
 
     def have_endless_ties(self) -> bool:
         """Return whether an outage can repeat a tie, or ties add whole rounds to it until a bound ends it."""
@@ -114,33 +114,38 @@ class _Outages:
 
     def have_forced_ties(self, longest: int) -> bool:
         """Return whether leaving out the ties would leave out outages that are long for another reason."""
+        part = self._without_haste()
         ends = ~self._is_leaderless | self._is_cut_off
-        must_tie = (self._untied.depth >= 0) & ~exists_until(self._part, ends, labels=self._is_untied)
-        if must_tie[self._graph.initial].any() or self._are_crowded():
+        must_tie = (self._untied.depth >= 0) & ~exists_until(part, ends, labels=self._is_untied)
+        if must_tie[self._graph.initial].any():
             return True
         if not must_tie.any():
             return False
 
         # Two timers may be about to tie already. That is harmless if the outage can then end as soon as any other.
-        moves = Moves.of(self._part.part(paths_from(self._part, np.flatnonzero(must_tie)).depth >= 0, self._goes_on))
+        moves = Moves.of(part.part(paths_from(part, np.flatnonzero(must_tie)).depth >= 0, self._goes_on))
         order = np.argsort(moves.targets, kind="stable")
         offsets = np.append(0, np.bincount(moves.targets, minlength=moves.states).cumsum())
         backward = Graph.from_arrays(offsets, moves.sources[order], moves.labels[order], np.flatnonzero(ends))
         soonest, *_ = dijkstra(backward, backward.labeled(self._is_tick).astype(np.uint32), np.zeros_like(ends))
         return bool(((soonest < 0) | (soonest > longest))[must_tie].any())
 
-    def _are_crowded(self) -> bool:
-        """Return whether an outage uses up the instants at which the random timers can expire without a tie."""
-        model = self._runs.exploration.model
-        clock = timing_of(model)
-        random = [timer for timer in clock.timers.values() if timer.timeout.can_tie]
-        widths = [timer.duration.longest - timer.duration.shortest for timer in random if timer.duration]
-        instants = max(min(widths, default=0) // (clock.latency + 1) + 1, 2)
-        if not widths or len({timer.process or timer for timer in random}) <= instants:
-            return False
-        names = clock.random_timeouts(model.rules)
-        expiries = self.longest_without_ties(self._runs.labels_of(lambda rule: rule.method in names)).value
-        return expiries is None or expiries >= instants
+    def _without_haste(self) -> Graph:
+        """Return the outages in which a step waits as long as it may, unless it is a receipt or chance decides."""
+        part = self._part
+        runs = self._runs
+        rules = runs.exploration.system.rules
+        random = tying_timeouts(rules)
+        taken = [rules[k] for k in np.unique(runs.labels.rules()[np.flatnonzero(np.bincount(part.labels))])]
+        methods = {rule.method for rule in taken if rule.network is None and rule.timing is Pace.LATE} - {*random}
+
+        can_tick = part.origins(part.labeled(self._is_tick))
+        is_hasty = np.zeros(part.transitions, np.bool_)
+        for method in methods:
+            is_own = np.array([rule.method == method for rule in rules])[runs.labels.rules()]
+            may_wait = exists_until(part, can_tick, labels=~is_own)
+            is_hasty |= part.labeled(is_own) & np.repeat(may_wait, np.diff(part.offsets))
+        return part.restricted(~is_hasty)
 
     @cached_property
     def _beginnings(self) -> BoolArray:

@@ -16,14 +16,14 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.checking.timing.patience import patience_of
+from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.run_graph import evaluate_predicates
 from conclave.engines.search.exploration import Exploration
 from conclave.language.data.types import FifoLeaf
 from conclave.language.election import Election
 from conclave.language.rules import RuleKind
-from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT
+from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT, Timeout
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
@@ -48,17 +48,16 @@ class TimerProgress:
         """Yield each step that is cut off, with each timer that its bound outruns."""
         steps = self._cut_and_taken()
         timers = self._timers()
-        counts = sorted(patience_of(self._model).counts) if self._timing.has_durations else []
+        patience = patience_of(self._model) if self._timing.has_durations else Patience()
+        counts = sorted(patience.counts)
         values = self._evaluate([*steps.values(), self._faults(), *map(self._cells_of, counts), *timers.values()])
         masks = {step: next(values) > 0 for step in steps}
 
         situation = reduce(_numbered_pairs, next(values))
-        # A timer whose expiries are counted has to be compared at each count.
-        stages = [
-            situation,
-            *(_numbered_pairs(situation, row) for _ in counts for row in np.sort(next(values), axis=0)),
-        ]
+        at_each_count = [_numbered_pairs(situation, row) for _ in counts for row in np.sort(next(values), axis=0)]
         for timer, _ in timers:
+            is_counted = timer in patience.counted or timer in self._model.variables
+            stages = [situation, *at_each_count] if is_counted else [situation]
             ranked = np.sort(next(values), axis=0)
             for step, (is_cut, is_taken) in masks.items():
                 if any(_sets_record(stage, progress, is_cut, is_taken) for stage in stages for progress in ranked):
@@ -85,19 +84,28 @@ class TimerProgress:
         terms = self._terms
         timers = defaultdict[tuple[str, Hashable], list[Expr]](list)
         for name, timeout in self._timing.timeouts.items():
+            if self._does_nothing(timeout):
+                continue
             own = (timer for timer in self._timing.timers.values() if timer.timeout is timeout)
             for timer, waited in zip(own, self._cells_of(timeout.waited), strict=True):
                 enough = terms.int(timer.duration.shortest if timer.duration else timeout.most)
                 progress = terms.ite(terms.lt(waited, enough), waited, enough)
-                timers[f"the timer of {name}", timer.duration].append(progress)
+                timers[name, timer.duration].append(progress)
 
         for lease in bound_timers(self._model):
             left = self._cell(self._system.places[lease.variable][1][lease.leaf])
             progress = terms.ite(terms.truth(left), terms.sub(terms.int(left.high), left), terms.int(0))
-            timers[f"the timer {lease.variable}", None].append(progress)
+            timers[lease.variable, None].append(progress)
         if self._timing.leader_within is not None:
             timers[LEADER_WITHIN, None] = self._cells_of(LEADERLESS_TICKS)
         return timers
+
+    def _does_nothing(self, timeout: Timeout) -> bool:
+        system = self._system
+        steps = [step for step in system.instances if system.rules[step.rule].method == timeout.rule.name]
+        written = {system.cells[cell].variable for step in steps for cell in step.own_updates}
+        may_fail = any(step.error is not self._terms.false for step in steps)
+        return written <= {timeout.waited, timeout.kept, timeout.recent, LEADERLESS_TICKS} and not may_fail
 
     def _faults(self) -> list[Expr]:
         """Return what tells situations apart: the stalls, all that only the environment writes, and if a node leads."""

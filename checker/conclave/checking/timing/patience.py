@@ -1,18 +1,19 @@
 """Finds how long a process waits in silence before it has done all that it will do. A default stall outlasts that.
 
 The sum of all durations is enough if each timeout expires once. But a node may count missed heartbeats, in a number, a
-flag or a phase, or count the answers to its polls. So its timers are run alone (``solo_runs.py``) until nothing new
+flag or a phase, or count the answers to its polls. So its timers are run alone (``silent_runs.py``) until nothing new
 happens: from each state in which a message or a fault has left it, and with all, none or only the leaders silent.
+Several processes may count together, so the timers of all but a silent leader or store are run, too.
 
 A number that merely grows, such as a term, is nothing new. Linear numbers tell it from a count: they show in which
 round a comparison will change its answer, however late that is, and the run jumps there.
 """
 
 from collections import Counter
-from collections.abc import Callable, Collection, Hashable
+from collections.abc import Callable, Collection, Hashable, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial
-from itertools import islice, pairwise
+from itertools import chain, islice, pairwise
 from math import inf
 from typing import Any, NamedTuple
 
@@ -20,11 +21,11 @@ from conclave.base.errors import ModelFault
 from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.linear_numbers import NotLinear, Validity, linear
 from conclave.checking.beyond.stepper import TypeTooSmall
-from conclave.checking.timing.solo_runs import Event, Loop, SoloRuns
+from conclave.checking.timing.silent_runs import Event, Loop, Silence, SilentRuns
 from conclave.language.data.sizes import SIZES
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.properties import invariants_of
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -55,10 +56,11 @@ _MIN_JUMP = 10
 
 
 class Patience(NamedTuple):
-    """The time that counting adds to the sum of all durations, and the variables in which it is done."""
+    """The time that counting adds to the sum of all durations, the variables that count, and the timeouts."""
 
     time: int = 0
     counts: frozenset[str] = frozenset()
+    counted: frozenset[str] = frozenset()
 
 
 def patience_of(model: Model) -> Patience:
@@ -76,16 +78,26 @@ def _patience(cls: type[Model], parameters: tuple[tuple[str, Any], ...]) -> Pati
     while (lifted := lift(plain, ranges)) is not None:
         extensible = {name: size for name, size in extensible_ranges(lifted).items() if name not in ranges}
         try:
-            return _Survey(lifted, extensible).patience()
+            return _longest(lifted, extensible)
         except TypeTooSmall as error:
             ranges[error.args[0]] = extensible[error.args[0]]
-    return _Survey(plain, ()).patience()
+    return _longest(plain, ())
+
+
+def _longest(model: Model, extensible: Collection[str]) -> Patience:
+    """A step for which time does not wait may be what counts, or may cut a count short. So try with and without it."""
+    own = (rule for rule in model.rules if not belongs_to_environment(rule))
+    possible = [rule for rule in own if rule.expiry is None and rule.kind is not RuleKind.FAULT]
+    choices = [possible, [*filter(timing_of(model).is_urgent, possible)]]
+    choices += [[other for other in possible if other is not rule] for rule in possible if rule not in choices[1]]
+    surveys = (_Survey(model, reactions, extensible) for reactions in dict.fromkeys(map(tuple, choices)))
+    return max((survey.patience() for survey in surveys), key=lambda patience: patience.time)
 
 
 class _Survey:
-    def __init__(self, model: Model, extensible: Collection[str]) -> None:
+    def __init__(self, model: Model, reactions: Sequence[Rule], extensible: Collection[str]) -> None:
         self._model = model
-        self._runs = SoloRuns(model, extensible, self._note_reaction)
+        self._runs = SilentRuns(model, reactions, extensible, self._note_reaction)
         self._everyone = {*parties(model), *self._runs.timers} - {None}
         nodes = model.Node if isinstance(model, Election) and type(model).is_leader is not Election.is_leader else ()
         self._leads: dict[Plain, Callable[[Any], Any]] = {node: partial(leads, i=node) for node in nodes}
@@ -97,9 +109,10 @@ class _Survey:
         """The variables in which a number has gone down, so that it is no term."""
         self._is_linear = False
         self._quiet_timers: set[Hashable] = set()
-        self._excess = Counter[str]()
-        """The ticks that counting adds, by the timeout that is counted."""
-        self._changed: set[str] = set()
+        self._excess = 0
+        """The ticks that counting adds."""
+        self._counts: set[str] = set()
+        self._counted: set[str] = set()
 
     def patience(self) -> Patience:
         starts = self._run_with_answers()
@@ -107,21 +120,27 @@ class _Survey:
             self._suffer_faults(state, times=2)  # a crash and a restart
         last_heard = [(process, state) for process, _, _, state in self._reactions.values()]
         for process, state in [*last_heard, *((process, state) for state in starts for process in self._runs.timers)]:
-            self._run(process, self._runs.without_messages(state), self._everyone - {process})
+            silence = Silence(self._runs.timers.get(process, ()), self._everyone - {process})
+            self._run(self._runs.without_messages(state), silence)
 
-        numbers = set[str]().union(*map(self._with_numbers, starts))
-        counts = self._changed - (numbers - self._falling)
-        return Patience(self._excess.total() * timing_of(self._model).resolution, frozenset(counts))
+        time = self._excess * timing_of(self._model).resolution
+        return Patience(time, frozenset(self._counts), frozenset(self._counted))
 
     def _run_with_answers(self) -> list[State]:
         """Return the initial states, and those in which such runs end."""
         starts = [*islice(self._model.initial_states(), _MAX_STARTS // 2)]
         kinds = set()
         for state in starts:  # the list grows during the loop
-            for process in self._runs.timers:
-                if leaders := self._leaders(state) - {process}:
-                    self._run(process, state, leaders)
-                end = self._run(process, state, ())
+            leaders = self._leaders(state)
+            for silent in parties(self._model):
+                if silent in leaders or silent not in self._leads:
+                    others = (timers for process, timers in self._runs.timers.items() if process != silent)
+                    self._run(state, Silence([*dict.fromkeys(chain(*others))], {silent}))
+
+            for process, timers in self._runs.timers.items():
+                if leaders - {process}:
+                    self._run(state, Silence(timers, leaders - {process}))
+                end = self._run(state, Silence(timers))
                 kind = outline_of(self._model, end), tuple(map(bool, numbers_of(self._model, end)))
                 if kind not in kinds and len(starts) < _MAX_STARTS:
                     kinds.add(kind)
@@ -139,8 +158,8 @@ class _Survey:
                     for process in victims:
                         self._note_reaction(process, step, state, after)
                     # A fault of the model's own may change the answers, as an outage of a store does.
-                    for process in () if belongs_to_environment(rule) else self._runs.timers:
-                        self._run(process, after, ())
+                    for timers in () if belongs_to_environment(rule) else self._runs.timers.values():
+                        self._run(after, Silence(timers))
                     self._suffer_faults(after, times - 1)
 
     def _note_reaction(self, process: Plain, step: Step, before: State, after: State) -> None:
@@ -149,10 +168,10 @@ class _Survey:
             kind = process, step.rule, arguments, self._changes(before, after)
             self._reactions.setdefault(kind, (process, step, before, after))
 
-    def _run(self, process: Plain, state: State, deaf: Collection[Plain]) -> State:
+    def _run(self, state: State, silence: Silence) -> State:
         """Note by how much the last news comes later than each timeout once. Return the state with that news."""
-        event = self._runs.start(process, state, deaf)
-        timers = frozenset(timer.timeout for timer in event.running), len(deaf)
+        event = self._runs.start(state, silence)
+        timers = frozenset(timer.timeout for timer in event.running), len(silence.processes)
         max_quiet = _FEW_QUIET_EVENTS if timers in self._quiet_timers else _MAX_QUIET_EVENTS
         events = [event]
         last_alike: dict[Hashable, int] = {}
@@ -160,7 +179,7 @@ class _Survey:
         observed: set[Hashable] = set()
         last_news = 0
 
-        while len(events) < _MAX_EVENTS and (following := self._runs.after(process, event, deaf)) is not None:
+        while len(events) < _MAX_EVENTS and (following := self._runs.after(event, silence)) is not None:
             last_alike |= dict.fromkeys(self._likenesses(event), len(events) - 1)
             visited.add((event.state, event.left))
             growing = self._changes(event.state, following.state) & self._with_numbers(event.state)
@@ -179,7 +198,7 @@ class _Survey:
             loop = None if first is None else Loop(self._model, events[first:])
             if loop is None or loop.most_rounds < _MIN_JUMP:
                 continue
-            rounds = min(self._rounds_alike(process, loop, deaf), loop.most_rounds)
+            rounds = min(self._rounds_alike(loop, silence), loop.most_rounds)
             if (sooner := self._rounds_to_other_reaction(loop)) < rounds:
                 rounds = sooner
                 last_news = len(events)
@@ -198,10 +217,15 @@ class _Survey:
         timing = timing_of(self._model)
         once = sum(ticks for name, ticks in timing.waits.items() if name in timeouts or name not in timing.timeouts)
         excess = sum(event.delay for event in events if not event.timer or event.timer.timeout.has_deadline) - once
-        if excess > 0:
-            ((counted, _),) = timeouts.most_common(1)
-            self._excess[counted] = max(self._excess[counted], excess)
-            self._changed.update(*(self._changes(one.state, other.state) for one, other in pairwise(events)))
+        if excess <= 0:
+            return
+        self._excess = max(self._excess, excess)
+        self._counted |= {name for name, times in timeouts.items() if times > 1}
+
+        # A number that only grows, and does so once, is the term that follows the count.
+        changes = Counter(name for one, other in pairwise(events) for name in self._changes(one.state, other.state))
+        growing = self._with_numbers(events[-1].state) - self._falling
+        self._counts |= {name for name, times in changes.items() if times > 1 or name not in growing}
 
     def _observe(self, event: Event) -> Hashable:
         values = tuple(self._holds(predicate, event.state) for predicate in (*self._leads.values(), *self._invariants))
@@ -234,14 +258,14 @@ class _Survey:
         shape = shape_of(self._model, event.state)
         return (shape, event.left), (shape, event.timer, event.running)
 
-    def _rounds_alike(self, process: Plain, loop: Loop, deaf: Collection[Plain]) -> float:
+    def _rounds_alike(self, loop: Loop, silence: Silence) -> float:
         """Return how many further rounds are known to repeat a loop."""
         validity = Validity()
         event = loop.events[-1]._replace(state=loop.state_after(linear(0, 1, validity)))
         self._is_linear = True
         try:
             for expected in loop.events[1:]:
-                following = self._runs.after(process, event, deaf)
+                following = self._runs.after(event, silence)
                 if following is None or self._observe(following) != self._observe(expected):
                     return 0
                 event = following

@@ -83,7 +83,7 @@ def _stop(request: Request, proof: Verdict) -> Stop | None:
         step, timer = next(outrun, ("", ""))
         if not step:
             return None
-        problem = f"time stops when a bound cuts off {step}, before {timer} has run out"
+        problem = f"time stops when a bound cuts off {step}, before the timer {timer} has run out"
         remedy = f"widen the bound ({describe_bounds(proof.limits)}) until that fits"
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", since="0.10.0")
 

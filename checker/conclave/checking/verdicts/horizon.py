@@ -11,8 +11,9 @@ does, the property is neither proved nor refuted: it is unknown.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial, reduce
 from itertools import cycle
+from operator import or_
 from random import Random
 from typing import Any
 
@@ -22,8 +23,10 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.engines.counterexamples.confirm import atom_function
-from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.ctl import exists_until
+from conclave.engines.liveness.graph.csr import BoolArray, region_of
 from conclave.engines.liveness.graph.lasso import Lasso
+from conclave.engines.liveness.graph.scc import trim
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.horizon.doomed import DoomedStates
@@ -44,12 +47,16 @@ from conclave.language.formulas.formula import (
     StepAtom,
     atoms_of,
     is_ctl,
+    is_propositional,
     step,
     steps_of,
 )
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.language.timeouts.expansion import active_repairs
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.horizon import HORIZON
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
@@ -140,6 +147,33 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
             reason = "what has to last is lost again and again without a further fault, up to the last tick"
             return _unknown(verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps), "0.8.0")
     return verdict
+
+
+def downgrade_if_unsteady(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
+    """Return "unknown" if timers and messages alone can end a steady state, and go on to the horizon.
+
+    A race that returns with each heartbeat has no loop if each lost race takes a new term.
+    """
+    timing = timing_of(runs.exploration.model)
+    goals = [goal for goal in _lasting_goals(formula) if is_propositional(goal) and not steps_of(goal)]
+    if not timing.has_durations or not goals:
+        return verdict
+    graph = runs.graph
+    goal = reduce(or_, goals)
+    runs.require_symmetric(goal)
+    is_met = valuation.states(goal, graph.states)
+
+    is_timed = runs.labels_of(lambda rule: rule.is_fair and (timing.is_urgent(rule) or timing.ends_wait(rule)))
+    is_repair = runs.labels_of(lambda rule: rule.name in active_repairs(runs.exploration.model))
+    candidates = runs.core & is_met & ~graph.origins(graph.labeled(is_repair))
+    is_steady = trim(graph.offsets, graph.targets, region_of(candidates), (graph.labels, is_timed)).core
+    reaches = partial(exists_until, graph, labels=is_timed)
+    is_cut_off = graph.origins(runs.transitions_of(lambda rule: rule is HORIZON))
+    is_unsteady = is_steady & reaches(~is_met & reaches(is_cut_off))
+    if not is_unsteady.any():
+        return verdict
+    reason = "after this run, what has to last can be lost at any time without a fault, until a bound stops time"
+    return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))), since="0.10.0")
 
 
 def downgrade_if_doomed(

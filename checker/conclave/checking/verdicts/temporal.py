@@ -158,16 +158,15 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         downgrade_for_cut_trap,
         downgrade_if_doomed,
         downgrade_if_flapping,
+        downgrade_if_unsteady,
         downgrade_without_evidence,
         downgrade_without_progress,
     )
 
     valuation = valuation_with_witness(runs, formula, witness)
-    verdict = downgrade_without_progress(runs, formula, valuation, verdict)
-    if verdict.outcome is Outcome.HOLDS:
-        verdict = downgrade_without_evidence(runs, formula, valuation, verdict)
-    if verdict.outcome is Outcome.HOLDS:
-        verdict = downgrade_if_flapping(runs, formula, valuation, verdict)
+    for test in (downgrade_without_progress, downgrade_without_evidence, downgrade_if_flapping, downgrade_if_unsteady):
+        if verdict.outcome is Outcome.HOLDS:
+            verdict = test(runs, formula, valuation, verdict)
     if verdict.outcome is Outcome.HOLDS:
         verdict = downgrade_if_doomed(runs, formula, witness, valuation, verdict)
     if verdict.outcome is Outcome.HOLDS and cut_trap is not None:

@@ -1,7 +1,7 @@
-"""Runs in which the timers of one process expire, and those of all others do not. ``patience.py`` measures them.
+"""Runs in which some timers expire, and some processes are silent. ``patience.py`` measures them.
 
-Time jumps from one expiry to the next, and each timer takes its longest duration. Some processes answer at once, and
-the rest hear nothing. The steps are the model's own Python, in a copy without bounds.
+Time jumps from one expiry to the next, and each timer takes its longest duration. The processes that are not silent
+answer at once. The steps are the model's own Python, in a copy without bounds.
 """
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
@@ -12,8 +12,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.checking.beyond.stepper import TypeTooSmall
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.types import OutOfRange, Plain
-from conclave.language.model import Model, State
-from conclave.language.rules import RuleKind
+from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.durations import with_entry
@@ -25,6 +24,13 @@ from conclave.semantics.results.scope_text import belongs_to_environment
 
 _MAX_REACTIONS = 60
 """To one expiry. Five nodes that all answer each other need fewer, so more are a loop."""
+
+
+class Silence(NamedTuple):
+    """The ``timers`` that expire, and the ``processes`` that hear nothing."""
+
+    timers: Sequence[RuleTimer]
+    processes: Collection[Plain] = ()
 
 
 class Event(NamedTuple):
@@ -74,11 +80,15 @@ class Loop:
         return last._replace(state=self.state_after(rounds), left=left, delay=delay)
 
 
-class SoloRuns:
+class SilentRuns:
     """``on_reaction`` gets the process, the step, and the states around it. ``extensible``: see ``TypeTooSmall``."""
 
     def __init__(
-        self, lifted: Model, extensible: Collection[str], on_reaction: Callable[[Plain, Step, State, State], None]
+        self,
+        lifted: Model,
+        reactions: Sequence[Rule],
+        extensible: Collection[str],
+        on_reaction: Callable[[Plain, Step, State, State], None],
     ) -> None:
         self.model = lifted
         self.interpreter = Interpreter(lifted)
@@ -88,8 +98,7 @@ class SoloRuns:
         self._on_reaction = on_reaction
 
         clock = timing_of(lifted)
-        own = (rule for rule in lifted.rules if not belongs_to_environment(rule))
-        self._reactions = [rule for rule in own if rule.expiry is None and rule.kind is not RuleKind.FAULT]
+        self._reactions = reactions
         self._has_leases = any(timer.variable not in clock.variables for timer in bound_timers(lifted))
         self.timers: dict[Plain, list[RuleTimer]] = {}
         """By process. Those of no process may belong to one or to several, so None has all, and each is its own."""
@@ -105,10 +114,10 @@ class SoloRuns:
                     self.transient[timer.timeout.waited], timer.indices, 1
                 )
 
-    def start(self, process: Plain, state: State, deaf: Collection[Plain]) -> Event:
-        return self._settled(process, Event(state), deaf)
+    def start(self, state: State, silence: Silence) -> Event:
+        return self._settled(Event(state), silence)
 
-    def after(self, process: Plain, event: Event, deaf: Collection[Plain]) -> Event | None:
+    def after(self, event: Event, silence: Silence) -> Event | None:
         """Return the next event; None if no timer runs, or its step fails."""
         timer, delay = min(event.left, key=lambda pair: pair[1], default=(None, 0))
         state = event.state
@@ -122,11 +131,11 @@ class SoloRuns:
 
         left = tuple((other, ticks - delay) for other, ticks in event.left if other is not timer)
         if timer is None:
-            return self._settled(process, Event(state, left, None, delay), deaf) if delay else None
+            return self._settled(Event(state, left, None, delay), silence) if delay else None
         for arguments in reversed(timer.draws):  # the largest draw is mostly the longest wait
             if (expired := self.take(state, Step(timer.timeout.rule.name, arguments))) is not None:
                 links = tuple((sent.network, sent.target) for sent in sent_messages(self.model))
-                return self._settled(process, Event(expired, left, timer, delay, links), deaf)
+                return self._settled(Event(expired, left, timer, delay, links), silence)
         return None
 
     def take(self, state: State, step: Step) -> State | None:
@@ -140,10 +149,10 @@ class SoloRuns:
     def without_messages(self, state: State) -> State:
         return tuple(self.transient.get(name, value) for name, value in zip(self.model.variables, state, strict=True))
 
-    def _settled(self, process: Plain, event: Event, deaf: Collection[Plain]) -> Event:
+    def _settled(self, event: Event, silence: Silence) -> Event:
         states = [event.state]
         while len(states) < _MAX_REACTIONS:
-            reaction = next((found for found in self._react(states[-1], deaf) if found[-1] not in states), None)
+            reaction = next((found for found in self._react(states[-1], silence) if found[-1] not in states), None)
             if reaction is None:
                 break
             self._on_reaction(*reaction)
@@ -152,13 +161,13 @@ class SoloRuns:
         reacted = self._clocked.moment(states[-1])
         going_on = {timer: ticks for timer, ticks in event.left if reacted.waited(timer)}
         now = self._clocked.moment(self.without_messages(states[-1]))
-        running = filter(now.runs, self.timers.get(process, ()))
+        running = filter(now.runs, silence.timers)
         left = tuple((timer, going_on.get(timer, now.duration(timer).longest)) for timer in running)
         return event._replace(state=now.state, left=left)
 
-    def _react(self, state: State, deaf: Collection[Plain]) -> Iterator[tuple[Plain, Step, State, State]]:
+    def _react(self, state: State, silence: Silence) -> Iterator[tuple[Plain, Step, State, State]]:
         for rule in self._reactions:
             for step in self.interpreter.steps(state, [rule]):
                 actor = None if rule.actor is None else step.arguments[rule.actor].value
-                if actor not in deaf and (successor := self.take(state, step)) is not None:
+                if actor not in silence.processes and (successor := self.take(state, step)) is not None:
                     yield actor, step, state, successor
