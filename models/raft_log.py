@@ -68,6 +68,7 @@ class RaftLog(Election):
         "a timeout that is not early waits until no leader is heard, and no election is under way": "timeout",
         "no messages: a request and its answer are one step": "request_vote write replicate heartbeat read",
         "a leader knows at once which logs have an entry": "followers_with begins_as_committed drop_first",
+        "a node knows at once who leads in its term": "leader_of",
     }
 
     entries = Param(2, "entries that a log holds", least=1)

@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from conclave.base.errors import ConclaveError, Position
-from conclave.checking.knowledge.findings import LINK_STATE, Finding, Use, findings_in
+from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
 from conclave.language.data.lifted_bounds import COUNTED, LIFTED
 from conclave.language.data.sizes import SIZES, size_overrides
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
@@ -74,7 +74,8 @@ def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> l
         text = _with_callers(meaning, findings) if meaning else _describe_step(model, findings)
         for finding in findings:
             subject = f"{finding.variable} in {finding.step}".lstrip()
-            assumptions[Assumption(_KINDS[finding.use], subject, text=text)] = None
+            kind = AssumptionKind.OBSERVES if finding.step in OBSERVERS else _KINDS[finding.use]
+            assumptions[Assumption(kind, subject, text=text)] = None
     return list(assumptions)
 
 

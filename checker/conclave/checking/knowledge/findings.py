@@ -1,4 +1,4 @@
-"""Finds the accesses of a node's steps to what is not the node's own.
+"""Finds the accesses of a node's steps and observers to what is not the node's own.
 
 The compiler's log has every access with its line, also those that decide nothing. A read therefore counts only if its
 cell occurs in the expression of a guard, a message or a new value. That leaves out assertions, bounds, the unused
@@ -13,7 +13,6 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.checking.knowledge.owners import is_of_environment, owners_of
-from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.types import Plain
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.faults.detector import FailureDetector
@@ -25,7 +24,7 @@ from conclave.semantics.transitions.expr import Expr, Op, cell_of, cells_in
 
 _CALLBACKS = ("forget", "wake", "on_lost", "on_expired")
 """The code of a node that a fault calls."""
-_OBSERVERS = ("is_leader", "leader_of", "term_of")
+OBSERVERS = ("is_leader", "leader_of", "term_of")
 """What these read is the result of the algorithm, and no history variable."""
 LINK_STATE = ("broken", "cut_for_good", "party_is_cut")
 
@@ -60,7 +59,7 @@ def findings_in(compiled: CompiledSteps) -> list[Finding]:
     variables = _Variables(compiled)
     parties = compiled.model.party_type or ()
     by_node: defaultdict[tuple[str, Plain], list[StepLog]] = defaultdict(list)
-    for step in compiled.steps:
+    for step in variables.steps:
         if step.actor is not None and step.actor.value not in parties:
             by_node[step.rule.method, step.actor.value].append(step)
 
@@ -76,6 +75,8 @@ class _Variables:
     """What all steps together do with the variables."""
 
     def __init__(self, compiled: CompiledSteps) -> None:
+        from conclave.checking.knowledge.observers import observer_logs
+
         self._compiled = compiled
         self.names = [cell.variable for cell in compiled.cells]
         self.networks = compiled.model.networks.keys()
@@ -91,15 +92,14 @@ class _Variables:
                 if step.actor is not None and step.rule.is_node_step and step.actor.value not in parties:
                     writers[cell].add(step.actor.value)
         self.owners = owners_of(compiled.model, compiled.cells, writers)
+        self.steps = [*compiled.steps, *observer_logs(compiled.model, OBSERVERS, self.new_values)]
 
     @cached_property
     def influential(self) -> set[str]:
         """All but the history variables. The environment reads its own, and those of the clock."""
         model = self._compiled.model
-        observed = reachable_names(type(model), _OBSERVERS)
         found = {name for name in model.variables if is_of_environment(model, name)}
-        added = {name for name in model.variables if name in observed}
-        added |= self._read_by([part for step in self._compiled.steps for part in step.decisive])
+        added = self._read_by([part for step in self.steps for part in step.decisive])
         while added := added - found:
             found |= added
             added = self._read_by([value for name in added - self.networks for value in self.new_values.get(name, ())])

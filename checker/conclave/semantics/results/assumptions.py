@@ -33,6 +33,8 @@ class AssumptionKind(Enum):
     """A bound on a link cuts off an urgent step, and so limits how late a message can be."""
     READS = "reads"
     """A node's step reads what no real node can know. The subject is the variable and the step."""
+    OBSERVES = "observes"
+    """Likewise for ``is_leader``, ``leader_of`` and ``term_of``, also if they ask the failure detector."""
     WRITES = "writes"
     SENDS_FOR_OTHERS = "sends for others"
     DETECTOR = "suspects"
