@@ -10,7 +10,7 @@ from itertools import product
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import Beyond, ConclaveError, Position
 from conclave.language.classes.bytecode import functions_of
-from conclave.language.classes.referenced_names import names_in
+from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
 from conclave.language.data.lifted_bounds import LIFTED, UNBOUNDED, range_size_name
 from conclave.language.data.sizes import (
@@ -66,7 +66,8 @@ def extensible_ranges(lifted: Model) -> dict[str, int]:
     cls = type(lifted)
     declarations = [declaration for _, declaration in all_declarations(cls)]
     keys = [d.domain if isinstance(d, Map) else d.of for d in declarations if isinstance(d, Map | Set)]
-    names = {name for function in functions_of(cls.__mro__[:-1]) for name in names_in(function.__code__)}
+    shipped = functions_of(base for base in cls.__mro__[:-1] if not is_users(base))
+    names = names_in_user_code(cls).union(*(names_in(function.__code__) for function in shipped))
     enumerated = {id(part) for key in keys for _, part in nested_declarations(key)}
     choices = {getattr(parameter.type, "size_name", "") for rule in lifted.rules for parameter in rule.parameters}
 

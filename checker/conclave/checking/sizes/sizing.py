@@ -421,6 +421,8 @@ def _iterated(node: ast.AST) -> list[ast.expr]:
     match node:
         case ast.For(iter=over) | ast.comprehension(iter=over) | ast.Starred(value=over) | ast.Assign(value=over):
             return [over]
+        case ast.AnnAssign(value=ast.expr() as over):
+            return [over]
         case ast.Compare(comparators=operands):
             return operands
         case ast.Call(func=function, args=arguments) if ast.unparse(function) != "isinstance":

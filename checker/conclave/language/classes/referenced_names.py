@@ -8,6 +8,9 @@ from types import CodeType, FunctionType, ModuleType
 from conclave.base.annotations import own_members
 from conclave.base.lazy_imports import global_value
 
+_HOOKS = ("is_alive", "is_hung", "is_paused", "never_returns", "reaches")
+"""Conclave calls these methods even if no base class defines them."""
+
 
 def names_in(code: CodeType) -> Iterator[str]:
     yield from code.co_names
@@ -59,26 +62,50 @@ def _helpers_of(function: FunctionType) -> list[FunctionType]:
             values += value.values() if isinstance(value, dict) else value
         if not isinstance(value, ModuleType | type):
             values.append(type(value))
-        elif _is_users(value):
+        elif is_users(value):
             owners = value.__mro__ if isinstance(value, type) else (value,)
             values += [_unwrapped(vars(owner).get(name)) for owner in owners for name in names]
     return [value for value in values if isinstance(value, FunctionType)]
 
 
-def _is_users(namespace: ModuleType | type) -> bool:
-    module = namespace.__module__ if isinstance(namespace, type) else namespace.__name__
+def is_users(value: object) -> bool:
+    """Return whether the user has written a module, a class, or the class of an object."""
+    cls = value if isinstance(value, type) else type(value)
+    module = value.__name__ if isinstance(value, ModuleType) else cls.__module__
     package = module.partition(".")[0]
     return package != "conclave" and package not in sys.stdlib_module_names
 
 
 def names_in_user_code(cls: type) -> set[str]:
-    """Return the names in the user's methods of a model and in their helpers, but not in inherited methods."""
+    """Return the names in the user's methods of a model and in their helpers, but not in inherited or unused ones."""
     return {name for function in user_functions(cls) for name in names_in(function.__code__)}
 
 
+def used_members(cls: type) -> list[object]:
+    """Return the members of the user's classes, without the methods that nothing can call."""
+    members = [(name, _unwrapped(m)) for base in filter(is_users, cls.__mro__) for name, m in own_members(base).items()]
+    hooks = {*_HOOKS}.union(*(vars(base) for base in cls.__mro__ if not is_users(base)))
+    # The attributes of a function are the marks of its decorators.
+    reached: list[object] = [n for n, m in members if n in hooks or not isinstance(m, FunctionType) or vars(m)]
+    visited = set()
+    for value in reached:  # the list grows during the loop
+        if id(value) in visited:
+            continue
+        visited.add(id(value))
+        if isinstance(value, str):  # a formula may name a method, and getattr any
+            reached += [member for name, member in members if value.replace(" ", "_") in (name, "getattr")]
+        elif isinstance(value, dict | list | tuple):
+            reached += value.values() if isinstance(value, dict) else value
+        elif isinstance(value, FunctionType):
+            if not str(value.__module__).startswith("conclave."):
+                reached += [*names_in(value.__code__), *value.__code__.co_consts, *_helpers_of(value), vars(value)]
+        elif not isinstance(value, type | ModuleType):
+            reached.append(getattr(value, "__dict__", None))
+    return [member for _, member in members if id(member) in visited]
+
+
 def user_functions(cls: type) -> list[FunctionType]:
-    members = (_unwrapped(member) for base in filter(_is_users, cls.__mro__) for member in own_members(base).values())
-    functions = [member for member in members if isinstance(member, FunctionType)]
+    functions = [member for member in used_members(cls) if isinstance(member, FunctionType)]
     for function in functions:  # the list grows during the loop
         helpers = (helper for helper in _helpers_of(function) if not str(helper.__module__).startswith("conclave."))
         functions += [helper for helper in helpers if helper not in functions]
@@ -86,7 +113,8 @@ def user_functions(cls: type) -> list[FunctionType]:
 
 
 def is_mentioned(cls: type, name: str) -> bool:
-    """Return whether ``name`` occurs in a method of the model, excluding the environment's methods."""
+    """Return whether ``name`` occurs in a used method of the model, excluding the environment's methods."""
     bases = (base for base in cls.__mro__ if not base.__module__.startswith("conclave.language."))
-    members = (member for base in bases for member in own_members(base).values())
-    return any(name in names_in(member.__code__) for member in members if isinstance(member, FunctionType))
+    methods = ((base, m) for base in bases for m in own_members(base).values() if isinstance(m, FunctionType))
+    mentions = ((base, method) for base, method in methods if name in names_in(method.__code__))
+    return any(not is_users(base) or method in user_functions(cls) for base, method in mentions)

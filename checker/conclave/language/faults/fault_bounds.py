@@ -9,12 +9,12 @@ from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.bytecode import (
     calls_base,
     declaration_dependencies,
-    functions_of,
     is_user_class,
     reachable_functions,
     uses_in,
 )
 from conclave.language.classes.marks import is_withdrawn, mark_value
+from conclave.language.classes.referenced_names import user_functions
 from conclave.language.compatibility.additions import is_leftover_parameter
 from conclave.language.data.domains import Domain, Map, Range, Variable
 from conclave.language.data.expressions import Expression
@@ -86,7 +86,7 @@ def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
     if any(counter in vars(base) for base in user_classes):
         if any(use.name == counter and use.is_assigned for use in uses):
             return True
-    elif any(use.name == counter for method in functions_of(user_classes) for use in uses_in(method)):
+    elif any(use.name == counter for method in user_functions(cls) for use in uses_in(method)):
         return False  # The model reads the generated counter.
 
     read = {use.name for use in uses if use.on_self} - {counter}
