@@ -9,14 +9,13 @@ from typing import Any
 
 import pytest
 
-from conclave import check, within
+from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.engines.every_n.translation.operators import special_method
 from conclave.engines.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
 from conclave.semantics.interpreter.rebinder import Rebinder
-from conclave.semantics.traces.widened_model import arguments_of_within
 from conclave.systems.actors.line_tracer import lines_of, user_functions
 from conclave.systems.actors.predicates import truth_of
 
@@ -272,15 +271,6 @@ def test_a_predicate_that_forgets_return_is_refused():
 
     with pytest.raises(ModelMistake, match="always returns None"):
         truth_of(None, forgetful)
-
-
-def test_a_bound_is_read_to_its_end():
-    def step(self):
-        within(self.first and any(flag for flag in self.flags) and self.term <= self.last)
-        self.other()
-
-    (names,) = arguments_of_within(step)
-    assert "last" in names and "other" not in names
 
 
 def test_only_written_numbers_count_as_constants_beside_n():

@@ -9,6 +9,7 @@ ordinary functions that the method calls anywhere in its body: a false ``when`` 
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from enum import Enum
 from types import FunctionType
@@ -231,12 +232,17 @@ IGNORES_BOUNDS = "__ignores_bounds__"
 """Attribute of a model that is compiled without the bounds of ``within``."""
 
 
+ON_BOUND: ContextVar[Callable[[bool], None]] = ContextVar("on_bound", default=lambda _: None)
+"""Gets the condition of each ``within`` that Python executes."""
+
+
 def within(condition: bool) -> None:
     """A bound of the model: it stops if ``condition`` is false, although the algorithm would continue.
 
     Example: ``within(self.ballot[i] < self.ballots)``. A state in which a bound cuts off a step is on the *horizon*. It
     is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
     """
+    ON_BOUND.get()(bool(condition))
     if not condition and not are_bounds_lifted():
         exceed_bound()
 

@@ -1,7 +1,7 @@
 """Turns a run beyond the horizon into a verdict, once the interpreter has confirmed it.
 
 The searches have ruled out spurious runs (``wider_bounds.py``). The new verdict names the bound that the run passes.
-It is *unknown* if a loop repeats without a proof, or if the run needs a rule to be disabled by a constant.
+It is *unknown* if a loop repeats without a proof, or if the run may be due to the end of a range.
 """
 
 from contextlib import suppress
@@ -10,11 +10,10 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.choices import rules_that_choose_collections
-from conclave.checking.beyond.constant_bounds import rules_with_constant_bounds
 from conclave.checking.beyond.lifting import first_passed_bound
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
-from conclave.checking.beyond.wider_bounds import LATE_ROUND, judge, required_disabled, steps_that_refute
+from conclave.checking.beyond.wider_bounds import LATE_ROUND, is_in_doubt, judge, required_disabled, steps_that_refute
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.growth import growing_variables, shape_of
@@ -47,7 +46,7 @@ class Findings:
         bound = self._passed_bound([(step.before, step.step) for step in found.trace])
         if not bound and self._verdict.cause is Cause.UNBOUNDED:
             return self._without_bound(found)
-        return self._refuted(found, bound, disabled) if bound else self._verdict
+        return self._refuted(found, bound, disabled, walk) if bound else self._verdict
 
     def _without_bound(self, found: Verdict) -> Verdict:
         """Return the verdict for a run that passes no bound. It is an ordinary one if the open sizes have room."""
@@ -78,10 +77,10 @@ class Findings:
             return self._verdict
         idle = [] if found.trace.loop_start is None else self._never_enabled(loop, unrolled)
         if not growth:
-            return self._refuted(found, bound, idle)
+            return self._refuted(found, bound, idle, walk, loop.start)
         if loop.rounds is None:
             trace = replace(found.trace, remark=f"Each time round, {growth}.")
-            return self._refuted(replace(found, trace=trace), bound, idle)
+            return self._refuted(replace(found, trace=trace), bound, idle, walk, loop.start)
 
         reason = (
             f"beyond the bound {bound}, a fair loop that would violate it repeats {loop.rounds} times, but there is no "
@@ -99,18 +98,23 @@ class Findings:
         enabled = {step.rule for vertex in last_round for step in interpreter.enabled_steps(vertex.state)}
         return [rule for rule in self._stepper.model.rules if rule.is_fair and rule.name not in enabled]
 
-    def _refuted(self, found: Verdict, bound: str, disabled: list[Rule]) -> Verdict:
-        """Return the violation, or "unknown" if it needs a rule to be disabled that a wider model may enable."""
+    def _refuted(
+        self, found: Verdict, bound: str, disabled: list[Rule], walk: Walk, start: int | None = None
+    ) -> Verdict:
+        """Return the violation, or "unknown" if a wider model may not have it."""
         lifted = self._stepper.model
         revised = self._revised(found, bound)
-        names = rules_with_constant_bounds(lifted, disabled) or rules_that_choose_collections(lifted, disabled)
-        if not names:
+        if names := rules_that_choose_collections(lifted, disabled):
+            doubt, since = f"{join_with_and(names)} may be disabled there", "0.9.0"
+        elif is_in_doubt(lifted, self._verdict.property, walk, start):
+            doubt, since = "perhaps", "0.10.0"
+        else:
             return revised
         reason = (
-            f"a run beyond the bound {bound} violates it, but {join_with_and(names)} may be disabled there only "
-            "because the model's numbers end; see this run, or widen the bound"
+            f"a run beyond the bound {bound} violates it, but {doubt} only because the model's numbers end; "
+            "see this run, or widen the bound"
         )
-        return revised.as_unknown(Stop(Cause.HORIZON, reason, since="0.9.0"))
+        return revised.as_unknown(Stop(Cause.HORIZON, reason, since))
 
     def _confirmed(self, walk: Walk, loop_start: int | None, is_trapped: bool = False) -> Verdict | None:
         name = self._verdict.property

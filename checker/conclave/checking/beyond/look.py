@@ -28,10 +28,11 @@ from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
 from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.named_numbers import Named, raised
 from conclave.checking.beyond.sample import WALKS, Sample, WalkReport, walks_key
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
-from conclave.checking.beyond.wider_bounds import is_spurious, widening_parameters
+from conclave.checking.beyond.wider_bounds import is_spurious, numbers_of_bounds
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import is_ctl
@@ -42,7 +43,7 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.widened_model import embed_state, has_within, with_raised_parameters
+from conclave.semantics.traces.widened_model import embed_state, has_within
 
 # Too little work leaves a "holds up to the horizon" that a walk would have refuted, and too much slows down every check
 # with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.
@@ -115,17 +116,17 @@ def _unless_hidden(result: Run, search: "_Search", sample: Sample) -> Run:
     """A spurious violation hides the later ones of its run, so walk again with bounds that put it off."""
     model = result.model
     names = [v.property for v in result.verdicts if v.outcome is Outcome.HOLDS and search.relied_on(v.property)]
-    parameters = set[str]().union(*map(search.relied_on, names))
-    amount = max([_MIN_WIDENING, *(model.parameters[name] for name in parameters)])
-    wider = with_raised_parameters(model, parameters, amount)
-    if wider is model:
-        return result
-
-    try:
-        refuted = _searched(wider, sample._replace(names=tuple(names)), Counted(), Background()).refuted
-    except _Obstacle:
-        return result
-    values = " ".join(f"{name}={wider.parameters[name]}" for name in sorted(parameters))
+    numbers = set[Named]().union(*map(search.relied_on, names))
+    amount = max([_MIN_WIDENING, *(number.value for number in numbers)])
+    sample = sample._replace(names=tuple(names), ranges=search.ranges)
+    with raised(model, numbers, amount) as wider:
+        if wider is model:
+            return result
+        try:
+            refuted = _searched(wider, sample, Counted(), Background()).refuted
+        except _Obstacle:
+            return result
+    values = " ".join(sorted({f"{one.name}={wider.parameters.get(one.name, one.value + amount)}" for one in numbers}))
     reason = f"no violation up to the horizon, but a run with wider bounds may violate it; check it with {values}"
     return withheld(result, Stop(Cause.HORIZON, reason, since="0.9.0"), lambda verdict: verdict.property in refuted)
 
@@ -277,10 +278,10 @@ class _Search:
     def has_met_spurious(self) -> bool:
         return any(search.spurious for search in self._safety.values())
 
-    def relied_on(self, name: str) -> set[str]:
-        """Return the parameters that may put off the spurious finite counterexamples to a property, if it has any."""
+    def relied_on(self, name: str) -> set[Named]:
+        """Return the numbers that may put off the spurious finite counterexamples to a property, if it has any."""
         search = self._safety.get(name)
-        return widening_parameters(self._stepper.model, search.spurious[0]) if search and search.spurious else set()
+        return numbers_of_bounds(self._stepper.model, search.spurious[0]) if search and search.spurious else set()
 
     @property
     def is_out_of_work(self) -> bool:

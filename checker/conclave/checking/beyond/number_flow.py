@@ -104,8 +104,6 @@ class _Analysis:
 
         for name, declaration in model.declared_variables.items():
             self._declare(declaration, name, self._flows[name])
-        for name in model.parameters:
-            self._flows[name].root.is_plain = True
         for rule in model.rules:
             for function in _lowered([rule.function, *self._methods(rule.name)]):
                 self._visit(_Scope(function))
@@ -180,6 +178,8 @@ class _Analysis:
                 return Flow(is_plain=type(_outer(node, scope)) is int)
             case core.Local(name=name):
                 return self._flows[scope.function, name]
+            case core.Attribute(base=base) if _is_model(base, scope) and type(self._constant(node, scope)) is int:
+                return Flow(is_plain=True)
             case core.Attribute(base=base, name=name):
                 self._flow(base, scope)
                 return self._flows[name]
@@ -206,6 +206,9 @@ class _Analysis:
                 return flow.unify(self._operation(operator, flow, self._flow(value, scope)))
             case core.Compare(relation="in", left=left, right=right):
                 self._flow(left, scope).unify(self._elements(right, scope))
+                return Flow()
+            case core.Assign(target=core.Local(name=name), value=value) if name in scope.function.locals_of_bounds:
+                self._flow(value, scope._replace(is_in_bound=True))
                 return Flow()
             case core.Compare(left=left, right=right) | core.Assign(target=left, value=right):
                 self._unified([left, right], scope)
@@ -291,7 +294,8 @@ class _Analysis:
         for function in _lowered(callees):
             inner = scope._replace(function=function)
             self._visit(inner)
-            parameters = [name for name in function.parameters if name != "self"]
+            is_method = function.source.function in self._methods(function.name)
+            parameters = function.parameters[is_method:]
             for name, flow in (*zip(parameters, arguments, strict=False), *keywords.items()):
                 self._flows[function, name].unify(flow)
             result.unify(self._flows[inner])

@@ -236,10 +236,7 @@ class Stepper:
 
         error = outcome.fault
         assert error is not None
-        if isinstance(error, OutOfRange) and error.number > error.type.most and error.type.size_name in self.extensible:
-            raise TypeTooSmall(error.type.size_name)
-        if isinstance(error, Overflow) and error.size.name in self.extensible:
-            raise TypeTooSmall(error.size.name)
+        check_room(error, self.extensible)
         vertex.errors[move] = outcome.step, error
         return None
 
@@ -301,6 +298,14 @@ class Stepper:
             self.work.spend(1 if isinstance(formula, Atom) else 2)
             vertex.truth[id(formula)] = self._observer.holds(formula, vertex.state)
         return vertex.truth[id(formula)]
+
+
+def check_room(error: object, extensible: Container[str]) -> None:
+    """Raise ``TypeTooSmall`` if a step has failed at the end of a type that may be extended."""
+    if isinstance(error, OutOfRange) and error.number > error.type.most and error.type.size_name in extensible:
+        raise TypeTooSmall(error.type.size_name)
+    if isinstance(error, Overflow) and error.size.name in extensible:
+        raise TypeTooSmall(error.size.name)
 
 
 def _values(step: Step | None) -> list[Plain] | None:

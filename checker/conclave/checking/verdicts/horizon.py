@@ -5,7 +5,7 @@ or after a fault (``engines/liveness/horizon/doomed.py``).
 
 The state graph yields candidates: states from which the goal may be unreachable
 (``engines/liveness/horizon/no_progress.py``). Random walks continue beyond the horizon with wider bounds
-(``semantics/traces/widened_model.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
+(``checking/beyond/goal_walks.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
 does, the property is neither proved nor refuted: it is unknown.
 """
 
@@ -15,7 +15,7 @@ from functools import cached_property, partial, reduce
 from itertools import cycle
 from operator import or_
 from random import Random
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
@@ -57,12 +57,16 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZON
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
+
+if TYPE_CHECKING:
+    from conclave.checking.beyond.goal_walks import WidenedModel
 
 _IN_DOUBT = Atom("bound for the horizon")
 
@@ -76,6 +80,8 @@ MAX_WEAK_CANDIDATES = 12
 """The same for *weak* ones, from which the horizon leaves no room to try each rule that it cuts off."""
 WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
+_SAMPLED_ENDS = 8
+"""The states on the horizon that are asked which numbers widen their bounds."""
 
 
 def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -85,7 +91,8 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
 
     for obligation in progress_obligations(formula):
         candidates = NoProgressCandidates(runs, valuation, obligation, is_ctl(formula))
-        state = _HorizonProbe(runs, candidates, obligation, is_ctl(formula)).find_uncleared()
+        probe = _HorizonProbe(runs, candidates, obligation, is_ctl(formula))
+        state = probe.find_uncleared()
         if state is None:
             continue
 
@@ -99,7 +106,9 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
         )
 
-        return _unknown(verdict, reason, trace, since="0.3.0")
+        is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
+        is_weak = not candidates.by_attempts().every_rule[state]
+        return _unknown(verdict, reason, trace, since="0.10.0" if is_constant and is_weak else "0.3.0")
     return verdict
 
 
@@ -282,8 +291,9 @@ class _HorizonProbe:
         if not attempts.once.any():
             return None
 
+        self.wide = self._widen(int(np.argmax(attempts.once)))
         is_strong = attempts.every_rule
-        todo = (attempts.once if self._runs.widened_model.is_wider else is_strong).copy()
+        todo = (attempts.once if Traits.of(self._runs.exploration.model).has_editable_rules else is_strong).copy()
         depth = self._candidates.depth
         best = None
         weak = 0
@@ -312,9 +322,16 @@ class _HorizonProbe:
                 todo &= is_strong & (depth < depth[state])
         return best
 
+    def _widen(self, candidate: int) -> "WidenedModel":
+        from conclave.checking.beyond.goal_walks import WidenedModel
+
+        exploration = self._runs.exploration
+        ends = self._candidates.horizon_states_from(candidate)
+        return WidenedModel(exploration.model, map(exploration.state, ends[:: ends.size // _SAMPLED_ENDS + 1].tolist()))
+
     def _try_to_clear(self, state: int) -> BoolArray | None:
         """Walk beyond the horizon from ``state``. Return the cleared states, or None if no walk succeeds."""
-        wide = self._runs.widened_model
+        wide = self.wide
         ends = self._candidates.horizon_states_from(state)
         normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
         fair = [rule for rule in normal if rule.is_fair]
@@ -323,7 +340,8 @@ class _HorizonProbe:
 
         for steps, rules in zip(WALK_LENGTHS, cycle(rule_sets)):
             end = int(ends[self._random.randrange(ends.size)])
-            if wide.walks_to(wide.embed(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):
+            names = {rule.name for rule in rules}
+            if wide.walks_to(self._runs.exploration.state(end), names, self._is_goal, steps, self._random):
                 return self._candidates.ancestors(end)
         return None
 
@@ -334,7 +352,7 @@ class _HorizonProbe:
             return False
 
     def _goals_met(self, step: Step, state: State) -> Iterator[bool]:
-        wide = self._runs.widened_model
+        wide = self.wide
         for goal, parts in zip(self._goals, self._parts_of_goals, strict=True):
             if isinstance(goal, StepAtom):
                 yield any(name.matches(step.rule, step.arguments) for name in parts)
@@ -344,7 +362,7 @@ class _HorizonProbe:
 
     @cached_property
     def _parts_of_goals(self) -> list[list[Any]]:
-        model = self._runs.widened_model.model
+        model = self.wide.model
         parts: list[list[Any]] = []
         for goal in self._goals:
             if isinstance(goal, StepAtom):

@@ -61,7 +61,6 @@ from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.engines.search.memory.state_graph import StateGraph
-    from conclave.semantics.traces.widened_model import WidenedModel
 
 PREDICATES_PER_PASS = 62
 """The values of one pass over the states are bits of one machine word."""
@@ -141,13 +140,6 @@ class RunGraph:
     def core(self) -> BoolArray:
         """A superset of the states on cycles, to which all formulas confine their search for loops."""
         return np.zeros(self.graph.states, np.bool_) if self.is_acyclic else self.trimmed.core
-
-    @cached_property
-    def widened_model(self) -> WidenedModel:
-        """The model with wider bounds, in which runs continue beyond the horizon."""
-        from conclave.semantics.traces.widened_model import WidenedModel
-
-        return WidenedModel(self.exploration.model)
 
     @cached_property
     def raises_minimum(self) -> dict[CounterType, BoolArray]:

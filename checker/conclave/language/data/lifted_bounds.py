@@ -53,6 +53,11 @@ def range_size_name(model: Any, declaration: Any) -> str:
     return next((f"range {k}" for k, (_, other) in declarations if other is declaration), "")
 
 
+def with_longer_ranges(sizes: Mapping[str, int], amount: int) -> dict[str, int]:
+    """Return sizes in which each ``Range`` that has gained some values gains ``amount`` more."""
+    return {name: size + amount if size and name.startswith("range ") else size for name, size in sizes.items()}
+
+
 def range_end(model: Any, size_name: str, end: int) -> int:
     """Return the largest value of a ``Range`` in a lifted model."""
     sizes = size_overrides(model)

@@ -226,23 +226,12 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
 
 def _builtin(evaluator: Evaluator, node: core.Builtin, frame: Frame) -> Any:
     if node.name == "within" and is_counted(evaluator.model):
-        return BUILTINS[node.name](evaluator, node, _bound_on_distances(evaluator, node.arguments[0], frame))
+        return BUILTINS[node.name](evaluator, node, evaluator.eval_distances(node.arguments[0], frame))
     logged = len(evaluator.context.accesses)
     arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
     if node.name == "within":  # a bound is no part of the algorithm, and the verdict names it anyway
         del evaluator.context.accesses[logged:]
     return BUILTINS[node.name](evaluator, node, *arguments)
-
-
-def _bound_on_distances(evaluator: Evaluator, condition: core.Expression, frame: Frame) -> Any:
-    """A distance must not leave the condition: the algorithm would then depend on the lowest counter."""
-    if any(not name.startswith("%") for name in core.assigned(condition)):
-        raise condition.refuse("an assignment in a bound", "compute it on a line of its own before")
-    evaluator.reads_distances = True
-    try:
-        return evaluator.eval_pure(condition, "a bound", frame)
-    finally:
-        evaluator.reads_distances = False
 
 
 def _spread(evaluator: Evaluator, node: core.Spread, frame: Frame) -> Any:

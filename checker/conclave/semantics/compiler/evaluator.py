@@ -54,7 +54,7 @@ from conclave.semantics.compiler.symbolic_values import (
     Value,
 )
 from conclave.semantics.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
-from conclave.semantics.frontend.core import Expression, Node, Target, WouldRaise
+from conclave.semantics.frontend.core import Expression, Node, Target, WouldRaise, assigned
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.transitions.expr import Expr
 
@@ -185,6 +185,16 @@ class Evaluator(ABC):
         result: Value = self.evaluate(node, frame)
         self.context.reach(node, result.leaves[0])
         return result.leaves[0]
+
+    def eval_distances(self, part: Expression, frame: Frame) -> Any:
+        """Evaluate a part of a bound. If a distance left it, the algorithm would depend on the lowest counter."""
+        if any(not name.startswith("%") for name in assigned(part)):
+            raise part.refuse("an assignment in a bound", "compute it on a line of its own before")
+        self.reads_distances = True
+        try:
+            return self.eval_pure(part, "a bound", frame)
+        finally:
+            self.reads_distances = False
 
     def eval_pure(self, node: Expression, role: str, frame: Frame) -> Any:
         """Like ``eval_object``, but reject side effects. ``role`` names the expression in the message."""

@@ -20,6 +20,7 @@ from typing import Any
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.stack import deep_stack
+from conclave.language.data.lifted_bounds import is_counted
 from conclave.language.data.types import BoolType
 from conclave.semantics.compiler import assignments, subscripts
 from conclave.semantics.compiler.context import Fork
@@ -218,7 +219,10 @@ class Executor:
             frame.names = before
 
     def _assign(self, node: core.Assign) -> None:
-        self.evaluator.assign(node.target, self.evaluator.eval_object(node.value, self.frame), node, self.frame)
+        evaluator = self.evaluator
+        is_bound = isinstance(node.target, core.Local) and node.target.name in self.frame.function.locals_of_bounds
+        evaluate = evaluator.eval_distances if is_bound and is_counted(evaluator.model) else evaluator.eval_object
+        evaluator.assign(node.target, evaluate(node.value, self.frame), node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
         evaluator = self.evaluator

@@ -51,6 +51,8 @@ class Traits(Facet):
     """Whether a state means the same in another process, so that results can be cached or computed there."""
     has_editable_rules: ClassVar[bool] = True
     """Whether the rules and variables are the author's, so that advice may name them and mutants can change them."""
+    bounding_parameters: ClassVar[tuple[str, ...]] = ()
+    """Those that widen the bounds, if the rules are not the author's."""
     holds_objects: ClassVar[bool] = False
     """Whether states and messages are Python objects, which a sequence diagram alone does not show."""
     has_timeline: ClassVar[bool] = False

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import with_large_sizes
@@ -50,6 +50,7 @@ class ActorTraits(Traits):
     has_compiled_steps = False
     has_portable_states = False  # each process numbers the states in the order in which it meets them
     has_editable_rules = False
+    bounding_parameters: ClassVar[tuple[str, ...]] = ("last_tick", "room")
     holds_objects = True
 
 

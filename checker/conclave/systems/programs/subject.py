@@ -86,6 +86,7 @@ _SPECULATIVE_MOVES = 1000
 
 
 class ProgramTraits(ActorTraits):
+    bounding_parameters = ()
     has_timeline = True
     machine_version = 6  # raise it in each release that changes the states of programs
 
