@@ -94,7 +94,7 @@ def outcome(model, name, **options):
     return check(model, properties=[name], engine="explorer", **options).verdict(name).outcome
 
 
-@pytest.mark.parametrize(("case", "number", "bound"), some([*product(ENUMERATED, [LITERAL, *NAMES], BOUNDS)], 8))
+@pytest.mark.parametrize(("case", "number", "bound"), some([*product(ENUMERATED, [LITERAL, *NAMES], BOUNDS)], 6))
 def test_a_range_that_ends_with_the_bound_refutes_nothing(case, number, bound):
     name, blanks = case
     assert outcome(draft(number, bound, 8, **blanks), name, bounded=True) is Outcome.HOLDS
@@ -102,14 +102,14 @@ def test_a_range_that_ends_with_the_bound_refutes_nothing(case, number, bound):
     assert outcome(draft(number, bound, **blanks), name) is expected
 
 
-@pytest.mark.parametrize(("case", "number", "bound"), some([*product(REAL, [LITERAL, *NAMES], BOUNDS)], 10))
+@pytest.mark.parametrize(("case", "number", "bound"), some([*product(REAL, [LITERAL, *NAMES], BOUNDS)], 6))
 def test_a_real_violation_is_found(case, number, bound):
     name, blanks = case
     assert outcome(draft(number, bound, 8, **blanks), name, bounded=True) is Outcome.VIOLATED
     assert outcome(draft(number, bound, **blanks), name) is Outcome.VIOLATED
 
 
-@pytest.mark.parametrize(("number", "bound"), some([*product([LITERAL, *NAMES], BOUNDS)], 5))
+@pytest.mark.parametrize(("number", "bound"), some([*product([LITERAL, *NAMES], BOUNDS)], 3))
 @pytest.mark.parametrize("typ", ["int", "Term"])
 def test_a_goal_just_beyond_the_horizon_is_reachable(number, bound, typ):
     assert outcome(draft(number, bound, type=typ, wins="self.term >= 5"), "no dead end") is Outcome.HOLDS

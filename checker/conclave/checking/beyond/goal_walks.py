@@ -1,11 +1,11 @@
 """A copy of a model with wider bounds, in which the interpreter can continue from states on the horizon."""
 
-from collections.abc import Callable, Container, Hashable, Iterable, Sequence
+from collections.abc import Callable, Container, Hashable, Sequence
 from random import Random
 
 from conclave.base.deadline import check_deadlines
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
-from conclave.checking.beyond.named_numbers import Named, bounds_of, raised, widening_numbers
+from conclave.checking.beyond.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
 from conclave.checking.beyond.stepper import TypeTooSmall, check_room
 from conclave.language.data.lifted_bounds import is_counted
 from conclave.language.data.types import Plain
@@ -22,21 +22,23 @@ _AMOUNT = 4
 """By how much the numbers of the bounds are raised, for the types and ranges that grow with them."""
 
 
+class _NewNumbers(Exception):
+    """A walk has passed a bound whose numbers are not raised yet."""
+
+
 class WidenedModel:
     """A copy with absolute counters that ignores its bounds. One of actors only has larger parameters.
 
-    ``ends``: some states on the horizon, which show the numbers of the bounds.
+    ``numbers``: those that are raised. A walk begins again if it adds one, or extends a type.
     """
 
-    def __init__(self, model: Model, ends: Iterable[State]) -> None:
+    def __init__(self, model: Model) -> None:
         self._narrow = model
         traits = Traits.of(model)
         self.numbers = {Named(name, model.parameters[name]) for name in traits.bounding_parameters}
-        self.is_lifted = False
-        if traits.has_editable_rules and has_within(model):
-            steps = [(state, step) for state in ends for step in Interpreter(model).cut_off_steps(state)]
-            self.numbers = widening_numbers(model, steps, _AMOUNT)
-            self.is_lifted = not all(all(bounds_of(model, *step)) for step in steps)
+        self.is_lifted = traits.has_editable_rules and has_within(model)
+        self._named = named_values(model) if self.is_lifted else []
+        self._seen_bounds: set[Hashable] = set()
         self._ranges: dict[str, int] = {}
         self._build()
 
@@ -57,6 +59,8 @@ class WidenedModel:
             try:
                 with raised(self._narrow, [one for one in self.numbers if one.owner is not None], _AMOUNT):
                     return self._walk(embed_state(self._narrow, self.model, end), names, is_goal, steps, random)
+            except _NewNumbers:
+                self._build()
             except TypeTooSmall as error:
                 self._ranges[error.args[0]] = self._extensible[error.args[0]]
                 self._build()
@@ -82,6 +86,16 @@ class WidenedModel:
             cache[name] = bool(self.interpreter.evaluate(predicate, state))
         return cache[name]
 
+    def _check_numbers(self, state: State, step: Step) -> None:
+        key = step.rule, *bounds_of(self.model, state, step)
+        if key in self._seen_bounds:
+            return
+        self._seen_bounds.add(key)
+        found = {(one.name, id(one.owner)) for one in widening_numbers(self.model, [(state, step)], _AMOUNT)}
+        if new := {one for one in self._named if (one.name, id(one.owner)) in found} - self.numbers:
+            self.numbers |= new
+            raise _NewNumbers
+
     def _first_change(self, state: State, steps: Sequence[Step]) -> tuple[Step, State] | None:
         """Return the first of ``steps`` that changes the state, with its successor."""
         cache = self._successors.setdefault(state, {})
@@ -89,6 +103,8 @@ class WidenedModel:
             key = step.rule, tuple([argument.value for argument in step.arguments])
             if key not in cache:
                 outcome = self.interpreter.perform(state, step)
+                if self.is_lifted:
+                    self._check_numbers(state, step)
                 check_room(outcome and outcome.fault, self._extensible)
                 cache[key] = None if outcome is None or outcome.state == state else outcome.state
             successor = cache[key]

@@ -80,8 +80,6 @@ MAX_WEAK_CANDIDATES = 12
 """The same for *weak* ones, from which the horizon leaves no room to try each rule that it cuts off."""
 WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
-_SAMPLED_ENDS = 8
-"""The states on the horizon that are asked which numbers widen their bounds."""
 
 
 def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -291,7 +289,6 @@ class _HorizonProbe:
         if not attempts.once.any():
             return None
 
-        self.wide = self._widen(int(np.argmax(attempts.once)))
         is_strong = attempts.every_rule
         todo = (attempts.once if Traits.of(self._runs.exploration.model).has_editable_rules else is_strong).copy()
         depth = self._candidates.depth
@@ -322,12 +319,11 @@ class _HorizonProbe:
                 todo &= is_strong & (depth < depth[state])
         return best
 
-    def _widen(self, candidate: int) -> "WidenedModel":
+    @cached_property
+    def wide(self) -> "WidenedModel":
         from conclave.checking.beyond.goal_walks import WidenedModel
 
-        exploration = self._runs.exploration
-        ends = self._candidates.horizon_states_from(candidate)
-        return WidenedModel(exploration.model, map(exploration.state, ends[:: ends.size // _SAMPLED_ENDS + 1].tolist()))
+        return WidenedModel(self._runs.exploration.model)
 
     def _try_to_clear(self, state: int) -> BoolArray | None:
         """Walk beyond the horizon from ``state``. Return the cleared states, or None if no walk succeeds."""
