@@ -56,8 +56,17 @@ def test_recovery_keeps_its_meaning(name):
 
 
 @pytest.mark.soundness
-def test_messages_are_still_lost():
-    assert outcomes(told(None, mention="self.losses"), losses=1) == outcomes(told(None), losses=1)
+@pytest.mark.parametrize(
+    "spelling",
+    [
+        {"mention": "self.losses"},
+        {"field": "losses"},
+        {"member": "def is_rightful(self, i): return self.losses >= 0"},
+        {"member": "def check_parameters(self): assert self.losses < 5"},
+    ],
+)
+def test_messages_are_still_lost(spelling):
+    assert outcomes(told(None, **spelling), losses=1) == outcomes(told(None), losses=1)
 
 
 @pytest.mark.parametrize(

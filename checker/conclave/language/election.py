@@ -7,10 +7,8 @@ functions below it ask these observers on behalf of the properties and of the cl
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from conclave.language.classes.bytecode import is_user_class, uses_in
-from conclave.language.classes.referenced_names import names_in, user_functions
+from conclave.language.classes.bytecode import is_user_class, uses_any
 from conclave.language.compatibility import flags
-from conclave.language.data.sizes import all_declarations
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.links import UnreliableLinks
@@ -52,14 +50,6 @@ def with_probability_1(*names: str, besides: tuple[str, ...] | AllBut | None = N
 Claims = tuple[str, ...] | AllBut | AlmostSure
 
 
-def _uses_any(cls: type, names: tuple[str, ...]) -> bool:
-    """Return whether the user's code uses one of these members of the model, and not just a field of that name."""
-    fields = {name for _, declaration in all_declarations(cls) for name in getattr(declaration, "fields", ())}
-    functions = (function for function in user_functions(cls) if {*names} & {*names_in(function.__code__)})
-    uses = (use for function in functions for use in uses_in(function) if use.name in names)
-    return any(use.on_self or use.name not in fields for use in uses)
-
-
 class Election(FailureDetector, Clocks, UnreliableLinks):
     """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
@@ -99,7 +89,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         """Note what the class overrides, which compiled code cannot find out."""
         super().__init_subclass__(**keywords)
         defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
-        cls.__breaks_links__ = not defined.isdisjoint(_LINK_METHODS) or _uses_any(cls, _LINK_STATE)
+        cls.__breaks_links__ = not defined.isdisjoint(_LINK_METHODS) or uses_any(cls, _LINK_STATE)
         removed = [name for name in ("resume", "stop_hanging", "trust_again") if name not in cls.rule_names]
         cls.__unsure_repairs__ = (*removed, *(name for name in ("heal", "reconnect") if name in defined))
         defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
@@ -220,5 +210,5 @@ def leads_over_links(m: Election) -> bool:
     """Return whether a leader needs its own links to its followers: no store and no other node speaks for it."""
     if m.declared_parties or claims_every_topology(m):
         return False
-    notices_cuts = _uses_any(type(m), ("suspects", "reaches"))
+    notices_cuts = uses_any(type(m), ("suspects", "reaches"))
     return notices_cuts or m.__breaks_links__ or m.__needs_links__()

@@ -18,7 +18,8 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language.classes.referenced_names import is_mentioned, names_in
+from conclave.language.classes.bytecode import uses_any
+from conclave.language.classes.referenced_names import is_mentioned, names_in, names_in_user_code, reachable_names
 from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.domains import (
@@ -244,12 +245,16 @@ def _whole_number(name: str, number: object, minimum: int) -> int:
     return number
 
 
-def _is_shared(model: type, name: str) -> bool:
-    """Return whether a parameter applies to all networks: none has fault arguments, and nothing else reads it."""
+def _is_shared(model: Any, name: str) -> bool:
+    """Return whether a parameter applies to all networks: none has fault arguments, and no step or type reads it."""
     domains = [d for _, d in all_declarations(model)]
     if not hasattr(model, SHARES_FAULTS) or any(isinstance(d, Network) and d.names_faults for d in domains):
         return False
-    return not is_mentioned(model, name) and not any(_reads(arg, name) for d in domains for arg in vars(d).values())
+    # Only a step can bring the fault about, so a property that reads the parameter does not count.
+    is_handled = is_mentioned(model, name) and name in reachable_names(model, (*model.rule_names, *model.initial_names))
+    if is_handled and name in names_in_user_code(model):
+        is_handled = uses_any(model, (name,))
+    return not is_handled and not any(_reads(arg, name) for d in domains for arg in vars(d).values())
 
 
 def _reads(argument: Any, name: str) -> bool:

@@ -7,7 +7,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
 from conclave.checking.beyond.stepper import TypeTooSmall, check_room
-from conclave.language.data.lifted_bounds import is_counted
+from conclave.language.data.lifted_bounds import ignores_bounds, is_counted
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -103,7 +103,7 @@ class WidenedModel:
             key = step.rule, tuple([argument.value for argument in step.arguments])
             if key not in cache:
                 outcome = self.interpreter.perform(state, step)
-                if self.is_lifted:
+                if self.is_lifted and (outcome or not ignores_bounds(self.model)):
                     self._check_numbers(state, step)
                 check_room(outcome and outcome.fault, self._extensible)
                 cache[key] = None if outcome is None or outcome.state == state else outcome.state

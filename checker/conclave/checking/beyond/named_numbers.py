@@ -139,7 +139,7 @@ def _derive_again(model: Model, constants: Collection[Named], undo: ExitStack) -
     changed = {one.name for one in constants}
     known: dict[str, Any] = {}
     scope: dict[str, Any] = dict(_PURE)
-    for owner, body in _bodies(type(model)):
+    for owner, body in _bodies(model):
         members = owner if isinstance(owner, dict) else vars(owner)
         known |= _data(members)
         holders = {name: getattr(value, "__dict__", {}) for name, value in members.items() if is_users(value)}
@@ -160,8 +160,9 @@ def _data(members: Mapping[str, Any]) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=16)
-def _bodies(cls: type[Model]) -> list[tuple[Any, list[ast.stmt]]]:
+def _bodies(model: Model) -> list[tuple[Any, list[ast.stmt]]]:
     """Return the user's modules and classes, each with its statements."""
+    cls = type(model)
     bodies: list[tuple[Any, list[ast.stmt]]] = []
     for file, module in {f.__code__.co_filename: f.__globals__ for f in user_functions(cls)}.items():
         with suppress(SyntaxError):

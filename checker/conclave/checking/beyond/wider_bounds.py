@@ -21,6 +21,7 @@ from conclave.checking.beyond.sample import WALKS
 from conclave.checking.beyond.stepper import Stepper, Walk, Work, failing_step
 from conclave.checking.verdicts import temporal
 from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
@@ -59,16 +60,14 @@ def is_in_doubt(lifted: Model, name: str, walk: Walk, loop_start: int | None) ->
     """Return whether a counterexample that is not spurious may still be due to where the model's numbers end."""
     if not has_within(lifted):
         return False
-    runs = [(walk, loop_start)]
+    run = walk, loop_start
     if loop_start is not None:  # a wider model may enable a rule only in a later round
         length = len(walk.edges) - loop_start
         later = _later_rounds(lifted, walk, loop_start, _DOUBTED_ROUND)
         unrolled = Walk(walk.vertices[:loop_start] + later.vertices, walk.edges[:loop_start] + later.edges)
         if _refutation_in(lifted, lifted, name, unrolled, len(unrolled.edges) - length) is not None:
-            runs.append((unrolled, len(unrolled.edges) - length))
-    return any(
-        _relies_on_bound(lifted, name, *run) is not False or _relies_on_range(lifted, name, *run) for run in runs
-    )
+            run = unrolled, len(unrolled.edges) - length
+    return _relies_on_bound(lifted, name, *run) is not False or _relies_on_range(lifted, name, *run)
 
 
 def _relies_on_bound(lifted: Model, name: str, walk: Walk, loop_start: int | None) -> bool | None:
@@ -94,8 +93,9 @@ def _relies_on_range(lifted: Model, name: str, walk: Walk, loop_start: int | Non
     amount = _ample_amount(lifted, walk)
     enumerations = Enumerations(lifted, amount)
     states = [state for state, _ in _before_horizon(lifted, walk)]
-    with enumerations.extended(()) as copy:
-        _refutation_in(copy, lifted, name, walk, loop_start)
+    if "range" in names_in_user_code(type(lifted)):
+        with enumerations.extended(()) as copy:  # this notes the calls
+            _refutation_in(copy, lifted, name, walk, loop_start)
 
     def successors(model: Model, state: State) -> list[State | None]:
         return [outcome.state for outcome in Interpreter(model).outcomes(embed_state(lifted, model, state))]

@@ -10,9 +10,10 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.annotations import own_members
-from conclave.language.classes.referenced_names import names_in
+from conclave.language.classes.referenced_names import names_in, user_functions
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
+from conclave.language.data.sizes import all_declarations
 
 _ATTRIBUTE_OPS = ("LOAD_ATTR", "LOAD_METHOD", "LOAD_SUPER_ATTR", "STORE_ATTR")
 _IGNORED_OPS = ("PRECALL", "CALL", "COPY", "EXTENDED_ARG", "NOP", "PUSH_NULL", "RESUME")
@@ -90,6 +91,14 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
 
 def _is_constant(op: dis.Instruction) -> bool:
     return op.opname == "LOAD_CONST" or op.argval == "UNLIMITED"
+
+
+def uses_any(cls: type, names: tuple[str, ...]) -> bool:
+    """Return whether the user's code uses one of these members of the model, and not just a field of that name."""
+    fields = {name for _, declaration in all_declarations(cls) for name in getattr(declaration, "fields", ())}
+    functions = (function for function in user_functions(cls) if {*names} & {*names_in(function.__code__)})
+    uses = (use for function in functions for use in uses_in(function) if use.name in names)
+    return any(use.on_self or use.name not in fields for use in uses)
 
 
 def calls_base(function: object, name: str) -> bool:
