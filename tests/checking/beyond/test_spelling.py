@@ -6,6 +6,7 @@ import pytest
 
 from conclave import check
 from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.widened_model import has_within
 from tests.language.own_names import define
 from tests.random_cases import some
 
@@ -120,6 +121,11 @@ def test_a_goal_just_beyond_the_horizon_is_reachable(number, bound, typ):
 def test_a_loop_is_not_fair_because_a_range_ends_before_its_later_rounds(number):
     model = draft(number, wins="any(self.term == t > 7 for t in range($ + 1))")
     assert outcome(model, "termination") is Outcome.UNKNOWN
+
+
+def test_a_bound_is_recognized_under_any_name():
+    assert has_within(draft("LAST", "self.limit(self.term < $)", member="limit = staticmethod(within)")())
+    assert not has_within(draft("LAST", "when(self.term < $)", member="def unused(self): within(False)")())
 
 
 def test_a_derived_constant_grows_with_the_bound_and_is_restored():

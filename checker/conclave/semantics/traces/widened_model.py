@@ -6,7 +6,6 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, State
 from conclave.language.rules import within
-from conclave.language.steps import exceed_bound
 
 
 def embed_state(narrow: Model, wide: Model, state: State) -> State:
@@ -19,8 +18,9 @@ def embed_state(narrow: Model, wide: Model, state: State) -> State:
 
 
 def has_within(model: Model) -> bool:
-    """Return whether a rule may call ``within``, under whatever name. That only decides how much is sampled."""
-    return not {within.__name__, exceed_bound.__name__}.isdisjoint(reachable_names(type(model), model.rule_names))
+    """Return whether a rule may call ``within``, under whatever name."""
+    names = reachable_names(type(model), model.rule_names)
+    return within.__name__ in names or names.issuperset(within.__code__.co_names)
 
 
 def _embed_value(value: Plain, narrow: Type, wide: Type, initial: Plain) -> Plain:
