@@ -7,7 +7,8 @@ functions below it ask these observers on behalf of the properties and of the cl
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from conclave.language.classes.bytecode import is_user_class, uses_any
+from conclave.language.classes.bytecode import calls_base, is_user_class, uses_any
+from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility import flags
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
@@ -50,6 +51,15 @@ def with_probability_1(*names: str, besides: tuple[str, ...] | AllBut | None = N
 Claims = tuple[str, ...] | AllBut | AlmostSure
 
 
+def _may_withhold(cls: Any, repair: str) -> bool:
+    """Return whether a model has removed or replaced the step that ends a fault, or added a guard to it."""
+    if repair not in cls.rule_names:
+        return True
+    own = [vars(base)[repair] for base in cls.__mro__ if is_user_class(base) and repair in vars(base)]
+    names = {name for method in own for name in names_in(method.__code__)} - {repair}
+    return not all(calls_base(method, repair) for method in own) or "when" in names | reachable_names(cls, names)
+
+
 class Election(FailureDetector, Clocks, UnreliableLinks):
     """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
@@ -90,8 +100,8 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         super().__init_subclass__(**keywords)
         defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
         cls.__breaks_links__ = not defined.isdisjoint(_LINK_METHODS) or uses_any(cls, _LINK_STATE)
-        removed = [name for name in ("resume", "stop_hanging", "trust_again") if name not in cls.rule_names]
-        cls.__unsure_repairs__ = (*removed, *(name for name in ("heal", "reconnect") if name in defined))
+        withheld = [name for name in ("resume", "stop_hanging", "trust_again") if _may_withhold(cls, name)]
+        cls.__unsure_repairs__ = (*withheld, *(name for name in ("heal", "reconnect") if name in defined))
         defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
         cls.__states_needs__ = defines_can_hear or cls.can_elect is not Election.can_elect
 

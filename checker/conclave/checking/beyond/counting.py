@@ -139,19 +139,19 @@ class CountedCopy:
             question = self._question(request, spread)
             return _without_needless_faults(question, check_with_sizing(question, EXPLORER))
         except ModelMistake:
-            if {*self._names} <= {NO_MODEL_ERROR.name, *self._temporal}:
+            if not self._temporal or {*self._names} <= {NO_MODEL_ERROR.name, *self._temporal}:
                 return None
         self._names = self._temporal  # an invariant may compare a term with a constant
         return self._explore(request, spread)
 
 
 def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> CountedCopy | None:
-    """Return the counted copy, if there is one and a temporal property among ``names`` may gain from it."""
+    """Return the counted copy, if there is one and it may decide a temporal property or let time go on."""
     model = bounded.model
     temporal = [p.name for p, f in request.selection.temporal if p.name in _unknown(bounded, names) or not is_ctl(f)]
     # In the copy, a step that only counts changes nothing, so no timeout would wait for it.
     temporal = [name for name in temporal if name in names and name != NO_STARVED_TIMEOUT.name]
-    if not temporal:
+    if not temporal and not any(verdict.outrun for verdict in bounded.verdicts):
         return None
 
     lifted = lift(model, {})

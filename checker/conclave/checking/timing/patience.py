@@ -176,7 +176,7 @@ class _Survey:
         events = [event]
         last_alike: dict[Hashable, int] = {}
         visited: set[Hashable] = set()
-        observed: set[Hashable] = set()
+        observed: dict[Hashable, list[frozenset[str]]] = {}
         last_news = 0
 
         while len(events) < _MAX_EVENTS and (following := self._runs.after(event, silence)) is not None:
@@ -185,9 +185,11 @@ class _Survey:
             growing = self._changes(event.state, following.state) & self._with_numbers(event.state)
             event = following
             events.append(event)
-            if (observation := (self._observe(event), growing)) not in observed:
-                observed.add(observation)
-                last_news = len(events) - 1
+            earlier = observed.setdefault(self._observe(event), [])
+            if growing not in earlier:
+                has_stopped = any(growing < more for more in earlier)  # then the news was the number's last step
+                last_news = len(events) - (2 if has_stopped else 1)
+                earlier.append(growing)
             if (event.state, event.left) in visited:
                 break
             if len(events) - last_news > max_quiet:

@@ -7,7 +7,9 @@ the bound model allows, and ``excuses.py`` lets no other verdict pass on its acc
 from collections.abc import Iterator
 from typing import Any
 
+from conclave.language.classes.bytecode import functions_of, is_user_class
 from conclave.language.classes.marks import mark_value
+from conclave.language.classes.referenced_names import names_in
 from conclave.language.coordination import Coordination
 from conclave.language.data.sizes import size_overrides
 from conclave.language.params import PerNodeParameter
@@ -27,9 +29,17 @@ def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> 
     mistakes = [*_of_verdicts(run, entry)]
     if timing_of(run.model).has_durations:
         mistakes += [*_of_outages(run.model, entry), *_of_runs(run.model)]
+    if _has_mentioned_faults(run.model):
+        mistakes.append("any mention of losses or duplicates switched that fault off")
     if not mistakes:
         return None
     return f"if the model is unchanged, the recorded result was wrong: before 0.10.0, {'; '.join(mistakes)}"
+
+
+def _has_mentioned_faults(model: Any) -> bool:
+    methods = functions_of(filter(is_user_class, type(model).__mro__))
+    mentioned = {name for method in methods for name in names_in(method.__code__)} & {"losses", "duplicates"}
+    return any(getattr(links, name) for links in model.networks.values() for name in mentioned)
 
 
 def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
