@@ -9,7 +9,7 @@ import pytest
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
 from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.language.data.counters import normal_form
-from conclave.language.timeouts.clock import CLOCK
+from conclave.language.timeouts.timing import TIMING
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 
@@ -18,9 +18,9 @@ CACHES = ("__loaded__", "_resolved", "__conclave_warnings__")
 
 
 def attributes(model):
-    """A clock compares by identity, so its attributes take its place."""
+    """A timing compares by identity, so its attributes take its place."""
     values = {name: value for name, value in vars(model).items() if name not in CACHES}
-    return {name: attributes(value) if name == CLOCK and value else copy(value) for name, value in values.items()}
+    return {name: attributes(value) if name == TIMING else copy(value) for name, value in values.items()}
 
 
 @pytest.mark.parametrize(

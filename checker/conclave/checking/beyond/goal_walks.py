@@ -7,7 +7,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
 from conclave.checking.beyond.stepper import TypeTooSmall, check_room
-from conclave.language.data.lifted_bounds import ignores_bounds, is_counted
+from conclave.language.data.lifted_bounds import UNBOUNDED, ignores_bounds, is_counted
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -62,7 +62,9 @@ class WidenedModel:
             except _NewNumbers:
                 self._build()
             except TypeTooSmall as error:
-                self._ranges[error.args[0]] = self._extensible[error.args[0]]
+                # A rule may choose among all records that hold such a number, so it gets only what a walk needs.
+                size = self._extensible[error.args[0]]
+                self._ranges[error.args[0]] = steps if size == UNBOUNDED else size
                 self._build()
 
     def _walk(self, state: State, names: Container[str], is_goal: _IsGoal, steps: int, random: Random) -> bool:
