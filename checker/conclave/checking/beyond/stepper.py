@@ -25,6 +25,7 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.growth import outline_of, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -175,6 +176,10 @@ class MeteredInterpreter(Interpreter):
         return Step(move.action.rule.name, (*heads[move.rank], *move.action.choices))
 
 
+class _WalkingInterpreter(MeteredInterpreter, RememberingInterpreter):
+    """A step that is looked up costs the same work, so the walks do not depend on what is remembered."""
+
+
 class Stepper:
     """The part of a model's state graph that walks have seen. ``extensible``: see ``TypeTooSmall``."""
 
@@ -183,6 +188,7 @@ class Stepper:
         self.work = work
         self.extensible = extensible
         self.interpreter = MeteredInterpreter(model, work)
+        self._walking = _WalkingInterpreter(model, work)
         rules = [rule for rule in model.rules if not _is_switched_off(model, rule)]
         self.actions = [action for rule in rules for action in self._actions_of(rule)]
         self._observer = Observer(model)
@@ -228,7 +234,7 @@ class Stepper:
 
     def _execute(self, vertex: Vertex, move: Move) -> Edge | None:
         step = self.interpreter.step_of(vertex, move)
-        outcome = None if step is None else self.interpreter.perform(vertex.state, step)
+        outcome = None if step is None else self._walking.perform(vertex.state, step)
         if outcome is None:
             return None
         if outcome.state is not None:

@@ -7,6 +7,7 @@ A bound model has only finite types, so it gives each open size a value. A step 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
@@ -131,8 +132,13 @@ def describe_sizes(model: Any) -> list[str]:
 
 def all_declarations(model: Any) -> Iterator[tuple[str, Any]]:
     """Yield the path and the declaration of each variable of a class, and of everything nested in it."""
-    for name, declaration in getattr(model, "declared_variables", {}).items():
-        yield from nested_declarations(declaration, name)
+    return iter(_nested_in(tuple(getattr(model, "declared_variables", {}).items())))
+
+
+@lru_cache(maxsize=8)
+def _nested_in(variables: tuple[tuple[str, Any], ...]) -> list[tuple[str, Any]]:
+    """Binding asks for these once for each size and range."""
+    return [pair for name, declaration in variables for pair in nested_declarations(declaration, name)]
 
 
 def nested_declarations(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:

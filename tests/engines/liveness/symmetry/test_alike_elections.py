@@ -93,5 +93,5 @@ def test_messages_that_name_nodes_need_no_solver(monkeypatch: pytest.MonkeyPatch
     elections = (alike_election(Random(seed)) for seed in range(100))
     made = next(one for one in elections if "about=i" in one.source and "n = Param(3)" in one.source)
     system = compile_model(made.model())
-    monkeypatch.delattr(step_matching, "check")
+    monkeypatch.delattr(step_matching.StepMatcher, "_solver")
     assert SymmetryProver(system, type(system.model).Node).is_symmetry((1, 0, 2))

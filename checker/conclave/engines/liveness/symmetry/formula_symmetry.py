@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
 from typing import Any
 
 import numpy as np
@@ -44,7 +45,9 @@ class FormulaSymmetry:
         for perm, images in zip(self._prover.proved, self._images, strict=True):
             for atom in atoms:
                 if atom not in images:
-                    image = next((option for option in [atom, *atoms] if self._maps_to(atom, option, perm)), None)
+                    # Mostly one is identical in normal form, and Z3 would only refute those before it.
+                    tries = product((False, True), [atom, *atoms])
+                    image = next((one for may_solve, one in tries if self._maps_to(atom, one, perm, may_solve)), None)
                     if image is not None:
                         images[atom] = image
 
@@ -71,7 +74,7 @@ class FormulaSymmetry:
             if not self.is_invariant(formula):
                 raise NeedsFullGraph
 
-    def _maps_to(self, atom: AnyAtom, image: AnyAtom, permutation: Sequence[int]) -> bool:
+    def _maps_to(self, atom: AnyAtom, image: AnyAtom, permutation: Sequence[int], may_solve: bool) -> bool:
         if isinstance(atom, StepAtom):
             if not isinstance(image, StepAtom) or image == TO_SINK:
                 return False
@@ -82,7 +85,7 @@ class FormulaSymmetry:
             return False
         if atom.predicate is None:  # no predicate of the model, but a set of representatives, and so of whole orbits
             return atom == image
-        return self._prover.maps_to(self._compile(atom), self._compile(image), permutation)
+        return self._prover.maps_to(self._compile(atom), self._compile(image), permutation, may_solve)
 
     def _compile(self, atom: Atom) -> Predicate:
         if atom not in self._predicates:

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property, partial
+from functools import cache, cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any
 
@@ -133,13 +133,13 @@ class SymmetryProver:
         names = [name for name, (_, numbers) in system.places.items() if system.constants.keys() >= {*numbers}]
         return sorted(names, key=lambda name: len(system.places[name][1]))
 
-    def maps_to(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
+    def maps_to(self, source: Predicate, target: Predicate, permutation: Sequence[int], may_solve: bool = True) -> bool:
         """Return whether ``target`` in the permuted state equals ``source`` in the original, for a proved symmetry."""
         proved = self.proved[tuple(permutation)]
         terms = self._terms
         pairs = (source.error, target.error), (source.value, target.value)
         renamed = [(self._normalize(a), terms.rebuild(b, proved.renamed, proved.cache)) for a, b in pairs]
-        return self._matcher.are_equal(renamed)
+        return self._matcher.are_equal(renamed) if may_solve else all(a is b for a, b in renamed)
 
     # States.
 
@@ -274,6 +274,9 @@ def _changed(cells: Cells, before: Cells) -> tuple[tuple[int, Expr], ...]:
     return tuple(sorted((number, expr) for number, expr in cells.items() if expr is not before[number]))
 
 
+_Rename = Callable[[str, tuple[Any, ...]], Sequence[Any]]
+
+
 class SampledStates:
     """Tests on sampled states whether a permutation commutes with the steps and preserves the predicates.
 
@@ -291,16 +294,17 @@ class SampledStates:
 
     def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
-        renaming = Renaming(Terms(), self._node, permutation)
+        # Most variables of a successor have the values of its source.
+        rename = cache(partial(self._renamed_leaves, Renaming(Terms(), self._node, permutation)))
         for k, state in enumerate(self._states):
-            if self._differs(renaming, state):
+            if self._differs(rename, state):
                 self._states.insert(0, self._states.pop(k))  # it is likely to refute the next permutation, too
                 return True
         del self._states[_LATER_SAMPLE:]  # a model with one symmetry rarely hides an asymmetry
         return False
 
-    def _differs(self, renaming: Renaming, state: Words) -> bool:
-        permuted = self._renamed(renaming, state)
+    def _differs(self, rename: _Rename, state: Words) -> bool:
+        permuted = self._renamed(rename, state)
         before = self._successors(state)
         after = self._successors(permuted)
         if before is None or after is None:
@@ -316,19 +320,21 @@ class SampledStates:
             return True
 
         # Renaming changes the order of the successors, so they are compared as multisets.
-        expected = zip(rules, (self._renamed(renaming, target).tobytes() for target in states), strict=True)
+        expected = zip(rules, (self._renamed(rename, target).tobytes() for target in states), strict=True)
         actual = zip(permuted_rules, (target.tobytes() for target in permuted_states), strict=True)
         return Counter(expected) != Counter(actual)
 
-    def _renamed(self, renaming: Renaming, state: Words) -> Words:
-        system = self._native.system
+    def _renamed(self, rename: _Rename, state: Words) -> Words:
         layout = self._native.layout
-        values = system.decode(layout.unpack(state))
-        renamed = tuple(
-            renaming.value(declaration_of(system.model, name), value_type, value)
-            for (name, (value_type, _)), value in zip(system.places.items(), values, strict=True)
-        )
-        return layout.pack(system.encode(renamed))
+        cells = layout.unpack(state)
+        places = self._native.system.places.items()
+        parts = (rename(name, tuple(cells[number] for number in numbers)) for name, (_, numbers) in places)
+        return layout.pack(tuple(leaf for part in parts for leaf in part))
+
+    def _renamed_leaves(self, renaming: Renaming, name: str, leaves: tuple[Any, ...]) -> Sequence[Any]:
+        system = self._native.system
+        typ, _ = system.places[name]
+        return typ.split(renaming.value(declaration_of(system.model, name), typ, typ.join(leaves)))
 
     def _successors(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
         """Return the successors of a state and their rules, or None on a model error."""

@@ -4,25 +4,15 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-import z3
-
-from conclave.base.deadline import check_deadlines
 from conclave.engines.search.symmetry.normal_terms import NormalTerms
 from conclave.engines.search.symmetry.renaming import Cells
-from conclave.engines.smt import numbers
-from conclave.engines.smt.limits import Limits
-from conclave.engines.smt.numbers import Term
-from conclave.engines.smt.solvers import check, session
-from conclave.engines.smt.state_conditions import well_typed
-from conclave.engines.smt.translate import Translator
-from conclave.engines.smt.variables import state_vector
 from conclave.semantics.transitions.expr import Expr, Sort
 from conclave.semantics.transitions.system import TransitionSystem
 
-RESOURCE_LIMIT = 10_000_000
-"""Z3's ``rlimit`` per query, about two seconds. Beyond it, the expressions are assumed to differ."""
+if TYPE_CHECKING:
+    from conclave.engines.search.symmetry.equality import EqualitySolver
 
 
 @dataclass(frozen=True)
@@ -127,27 +117,13 @@ class StepMatcher:
         parts = _differing_parts(pairs)  # whole queues are slow to translate
         if set(parts) != set(pairs) and self.are_equal(parts, *conditions):
             return True
-
-        with session():
-            solver, translator = self._z3
-            check_deadlines()
-            same = z3.And([_equal(translator, a, b) for a, b in pairs])
-            # One solver serves all queries, so that the types of the cells are asserted only once.
-            solver.push()
-            try:
-                solver.add(*(translator.truth(condition) for condition in conditions), z3.Not(same))
-                return bool(check(solver) == z3.unsat)
-            finally:
-                solver.pop()
+        return self._solver.are_equal(pairs, conditions)
 
     @cached_property
-    def _z3(self) -> tuple[Any, Translator]:
-        """A solver that ranges over all well-typed states, and the translator to its terms."""
-        state = state_vector(self._system)
-        solver = Limits().solver()
-        solver.add(well_typed(state))
-        solver.set("rlimit", RESOURCE_LIMIT)
-        return solver, Translator(state.values)
+    def _solver(self) -> "EqualitySolver":
+        from conclave.engines.search.symmetry.equality import EqualitySolver
+
+        return EqualitySolver(self._system)
 
 
 def _differing_parts(pairs: Sequence[tuple[Expr, Expr]]) -> list[tuple[Expr, Expr]]:
@@ -168,14 +144,3 @@ def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[
     for k in indices:
         groups[k if steps[k].message is None else steps[k].link].append(k)
     return list(groups.values())
-
-
-def _equal(translator: Translator, a: Expr, b: Expr) -> Term:
-    lhs = translator.value(a)
-    rhs = translator.value(b)
-    if a.kind is Sort.INT:
-        return numbers.equal(lhs, rhs)
-    if a.kind is Sort.FIFO:
-        pairs = zip((*lhs.used, *lhs.items), (*rhs.used, *rhs.items), strict=True)
-        return z3.And([x == y for x, y in pairs])
-    return lhs == rhs
