@@ -46,6 +46,13 @@ VERDICTS = [
     ("untimed_lock_delay", {"leader_within": 500}, "leader within", NO_PROOF),
     ("timestamps", {"limit": 30, "partitions": 1}, "uniqueness", NO_PROOF),
     ("unanswered_pings", {}, "uniqueness", NO_PROOF),
+    ("counted_timer", {"partitions": 1}, "uniqueness", NO_PROOF),
+    ("elected_then_numbered", {"partitions": 1}, "uniqueness", NO_PROOF),
+    ("extended_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 5}, "leader within", {HOLDS}),
+    ("listed_tickets", {}, "uniqueness", {HOLDS}),
+    ("one_silent_follower", {}, "nobody evicted", {VIOLATED}),
+    ("one_way_silence", {}, "uniqueness", {VIOLATED}),
+    ("relayed_beats", {}, "uniqueness", {VIOLATED}),
 ]
 
 
@@ -73,6 +80,13 @@ def test_drift_without_a_clock_that_drifts_gets_a_refusal_or_a_warning() -> None
     except UsageError as refusal:
         remarks = (str(refusal),)
     require(any("drift" in remark for remark in remarks), "no remark on drift", question)
+
+
+def test_the_timers_that_do_not_drift_are_named_if_another_one_does() -> None:
+    idle = "\n    @timeout(i=Election.Node, after=100)\n    def log(self, i):\n        pass\n"
+    question = Question(case("idle_drift").source + idle).given(drift=200).about("uniqueness")
+    is_named = any("drift does not affect beat and take_over" in text for text in answer(question).assumptions)
+    require(is_named, "no remark on drift", question)
 
 
 def test_the_waits_of_two_nodes_are_no_range() -> None:

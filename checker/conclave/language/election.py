@@ -100,8 +100,8 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         super().__init_subclass__(**keywords)
         defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
         cls.__breaks_links__ = not defined.isdisjoint(_LINK_METHODS) or uses_any(cls, _LINK_STATE)
-        withheld = [name for name in ("resume", "stop_hanging", "trust_again") if _may_withhold(cls, name)]
-        cls.__unsure_repairs__ = (*withheld, *(name for name in ("heal", "reconnect") if name in defined))
+        repairs = "resume", "stop_hanging", "trust_again", "heal", "reconnect"
+        cls.__unsure_repairs__ = tuple(name for name in repairs if _may_withhold(cls, name))
         defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
         cls.__states_needs__ = defines_can_hear or cls.can_elect is not Election.can_elect
 

@@ -26,7 +26,7 @@ from conclave.semantics.traces.widened_model import embed_state
 
 _AMOUNTS = (4, 2, 1)
 """If a model refuses the amount that is asked for, its numbers are raised by the first of these that it accepts."""
-_PURE = {"__builtins__": {"min": min, "max": max, "range": range, "tuple": tuple, "Range": Range}}
+_PURE = {"__builtins__": {f.__name__: f for f in (min, max, range, tuple, list, set, frozenset, sorted, Range)}}
 """All that the definition of a constant may call when it is evaluated again."""
 
 
@@ -156,7 +156,8 @@ def _derive_again(model: Model, constants: Collection[Named], undo: ExitStack) -
 
 
 def _data(members: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: value for name, value in members.items() if isinstance(value, int | range | tuple | Range)}
+    kinds = int, range, tuple, list, set, frozenset, Range
+    return {name: value for name, value in members.items() if isinstance(value, kinds)}
 
 
 @lru_cache(maxsize=16)

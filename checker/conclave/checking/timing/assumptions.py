@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from conclave.base.numerals import plural
+from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
@@ -54,6 +55,11 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
 
 
 def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
+    if isinstance(model, Clocks) and model.drift:
+        exact = {timer.timeout.rule.name for timer in clock.timers.values() if timer.node is None} & clock.waits.keys()
+        for name in sorted(exact):
+            text = f"drift does not affect {join_with_and(sorted(exact))}, which no node's clock drives"
+            yield Assumption(AssumptionKind.NO_DRIFT, name, text=text)
     if not clock.links:
         return
     slow_links = model.parameters[SLOW_LINKS]

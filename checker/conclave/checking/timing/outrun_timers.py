@@ -5,12 +5,14 @@ timers stand as they did in the terms before. But a bound on numbered heartbeats
 them, and the standby's timer never expires.
 
 So the states in which a step is cut off are compared with those in which it is taken, under the same faults. The bound
-*outruns* a timer that has come further in one of the former than in any of the latter.
+*outruns* a timer that has come further in one of the former than in any of the latter. The first
+election can hide that, since its timers run out before any heartbeat. So it also outruns a timer that is still
+running, and has been since before the last expiry of the timeout that is cut off.
 """
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterator, Sequence
-from functools import reduce
+from collections.abc import Iterator, Sequence
+from functools import cached_property, reduce
 from typing import Any
 
 import numpy as np
@@ -20,17 +22,18 @@ from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.run_graph import evaluate_predicates
 from conclave.engines.search.exploration import Exploration
-from conclave.language.data.types import FifoLeaf
+from conclave.language.data.types import CounterType, FifoLeaf, IntType, MapType
 from conclave.language.election import Election
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT, Timeout
+from conclave.language.timeouts.durations import Duration
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.compiler.typed_values import leaf_expr
 from conclave.semantics.results.scope_text import belongs_to_environment
-from conclave.semantics.transitions.expr import Expr
-from conclave.semantics.transitions.system import Predicate
+from conclave.semantics.transitions.expr import Expr, Op, cells_in
+from conclave.semantics.transitions.system import Instance, Predicate
 from conclave.specs.election import elected
 
 
@@ -50,18 +53,34 @@ class TimerProgress:
         timers = self._timers()
         patience = patience_of(self._model) if self._timing.has_durations else Patience()
         counts = sorted(patience.counts)
-        values = self._evaluate([*steps.values(), self._faults(), *map(self._cells_of, counts), *timers.values()])
+        flags = self._flags() if steps.keys() - self._timing.waits.keys() else []
+        groups = [*steps.values(), self._faults(), flags, *map(self._cells_of, counts), *timers.values()]
+        values = self._evaluate(groups)
         masks = {step: next(values) > 0 for step in steps}
 
         situation = reduce(_numbered_pairs, next(values))
+        at_each_flag = [_numbered_pairs(situation, row) for row in next(values)]
         at_each_count = [_numbered_pairs(situation, row) for _ in counts for row in np.sort(next(values), axis=0)]
-        for timer, _ in timers:
+        for timer, duration in timers:
             is_counted = timer in patience.counted or timer in self._model.variables
             stages = [situation, *at_each_count] if is_counted else [situation]
             ranked = np.sort(next(values), axis=0)
             for step, (is_cut, is_taken) in masks.items():
-                if any(_sets_record(stage, progress, is_cut, is_taken) for stage in stages for progress in ranked):
+                # The other nodes' timers of the same timeout have had as much time as the one that is cut off.
+                if step == timer and not is_counted and self._timing.has_one_duration(timer):
+                    continue
+                # A step that is no timeout has no period. The model's flags then tell the first election apart.
+                period = self._timing.waits.get(step)
+                own_stages = stages if period is not None else [*stages, *at_each_flag]
+                is_new = any(_sets_record(stage, row, is_cut, is_taken) for stage in own_stages for row in ranked)
+                if is_new or self._is_slower(timer, duration, ranked[:, is_cut], period):
                     yield step, timer
+
+    def _is_slower(self, timer: str, duration: Duration | None, progress: NDArray[Any], period: int | None) -> bool:
+        if period is None or timer not in self._timing.waits:
+            return False
+        shortest = self._timing.waits[timer] if duration is None else duration.shortest
+        return bool(((period + self._timing.latency < progress) & (progress < shortest)).any())
 
     def _cut_and_taken(self) -> dict[str, list[Expr]]:
         """Return both conditions for each method for which time waits, and which a bound may cut off."""
@@ -79,10 +98,10 @@ class TimerProgress:
         is_cut = {method: terms.or_(*conditions) for method, conditions in cut.items()}
         return {method: [one, terms.and_(terms.not_(one), terms.or_(*taken[method]))] for method, one in is_cut.items()}
 
-    def _timers(self) -> dict[tuple[str, Hashable], list[Expr]]:
+    def _timers(self) -> dict[tuple[str, Duration | None], list[Expr]]:
         """Return how far the timers have come, by their name and their duration."""
         terms = self._terms
-        timers = defaultdict[tuple[str, Hashable], list[Expr]](list)
+        timers = defaultdict[tuple[str, Duration | None], list[Expr]](list)
         for name, timeout in self._timing.timeouts.items():
             if self._does_nothing(timeout):
                 continue
@@ -98,7 +117,49 @@ class TimerProgress:
             timers[lease.variable, None].append(progress)
         if self._timing.leader_within is not None:
             timers[LEADER_WITHIN, None] = self._cells_of(LEADERLESS_TICKS)
+        for variable in () if self._timing.has_durations else self._counts():
+            initial = self._system.encode(next(self._model.initial_states()))
+            for cell in self._system.places[variable][1]:
+                change = terms.sub(self._cell(cell), terms.int(initial[cell]))
+                timers[variable, None].append(terms.mul(change, change))  # a count may go up or down
         return timers
+
+    def _counts(self) -> list[str]:
+        """Return the numbers that steps both add to and reset. Without durations, there is no patience to tell them."""
+        stepped = set()
+        reset = set()
+        for step in self._system.instances:
+            for cell, new in step.own_updates.items() if self._is_own(step) else ():
+                variable = self._system.cells[cell].variable
+                for value in _cases(new):
+                    if value.is_const:
+                        reset.add(variable)
+                    elif value.op in (Op.ADD, Op.SUB) and cell in cells_in([value]):
+                        stepped.add(variable)
+        return sorted(stepped & reset)
+
+    def _flags(self) -> list[Expr]:
+        """Return for each own variable without numbers how many of its cells have left their first value."""
+        terms = self._terms
+        flags = []
+        for variable in sorted(self._written - self._timing.variables.keys()):
+            typ = self._model.variables[variable]
+            while isinstance(typ, MapType):
+                typ = typ.element_type
+            if typ.is_scalar and not isinstance(typ, IntType | CounterType):
+                are_set = (terms.lt(terms.int(cell.low), cell) for cell in self._cells_of(variable))
+                flags.append(reduce(terms.add, map(terms.number, are_set)))
+        return flags
+
+    @cached_property
+    def _written(self) -> set[str]:
+        """The variables that the algorithm writes."""
+        steps = filter(self._is_own, self._system.instances)
+        return {self._system.cells[cell].variable for step in steps for cell in step.updates}
+
+    def _is_own(self, step: Instance) -> bool:
+        rule = self._system.rules[step.rule]
+        return rule.kind is not RuleKind.FAULT and not belongs_to_environment(rule)
 
     def _does_nothing(self, timeout: Timeout) -> bool:
         system = self._system
@@ -111,17 +172,9 @@ class TimerProgress:
         """Return what tells situations apart: the stalls, all that only the environment writes, and if a node leads."""
         system = self._system
         terms = self._terms
-        written = {*self._timing.variables, *(lease.variable for lease in bound_timers(self._model))} - {
-            SLOW_LINKS_LEFT
-        }
-        for step in system.instances:
-            rule = system.rules[step.rule]
-            if rule.kind is not RuleKind.FAULT and not belongs_to_environment(rule):
-                written |= {system.cells[cell].variable for cell in step.updates}
-
-        faults = [
-            reduce(terms.add, self._cells_of(name), terms.int(0)) for name in system.places if name not in written
-        ]
+        of_time = {*self._timing.variables, *(lease.variable for lease in bound_timers(self._model))}
+        names = [name for name in system.places if name == SLOW_LINKS_LEFT or name not in self._written | of_time]
+        faults = [reduce(terms.add, self._cells_of(name), terms.int(0)) for name in names]
         stalls = (left for links in self._timing.links.values() for left in self._cells_of(links.stall))
         faults.append(terms.or_(*map(terms.truth, stalls)))
         if isinstance(self._model, Election) and type(self._model).is_leader is not Election.is_leader:
@@ -151,12 +204,21 @@ class TimerProgress:
         bits = (terms.extract(one, k, 1) for group in offsets for one in group for k in range(one.high.bit_length()))
         values = evaluate_predicates(self._exploration, [Predicate("", terms.truth(b), (), terms.false) for b in bits])
         for group in offsets:
-            dtype = np.min_scalar_type(max(offset.high for offset in group))
+            dtype = np.min_scalar_type(max((offset.high for offset in group), default=0))
             rows = np.zeros((len(group), self._exploration.search.all_in_memory.states), dtype)
             for row, offset in zip(rows, group, strict=True):
                 for k in range(offset.high.bit_length()):
                     row |= next(values).astype(dtype) << k
             yield rows
+
+
+def _cases(value: Expr) -> set[Expr]:
+    """Return what a conditional expression chooses from."""
+    pending = [value]
+    for part in pending:  # the list grows during the loop
+        branches = part.args[1:] if part.op is Op.ITE else part.args if part.op is Op.NARROW else ()
+        pending += [branch for branch in branches if branch not in pending]
+    return {*pending}
 
 
 def _numbered_pairs(first: NDArray[Any], second: NDArray[Any]) -> NDArray[Any]:

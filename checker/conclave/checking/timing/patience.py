@@ -3,7 +3,7 @@
 The sum of all durations is enough if each timeout expires once. But a node may count missed heartbeats, in a number, a
 flag or a phase, or count the answers to its polls. So its timers are run alone (``silent_runs.py``) until nothing new
 happens: from each state in which a message or a fault has left it, and with all, none or only the leaders silent.
-Several processes may count together, so the timers of all but a silent leader or store are run, too.
+Several processes may count together, so all timers are run, too, while a leader, a store or a link is silent.
 
 A number that merely grows, such as a term, is nothing new. Linear numbers tell it from a count: they show in which
 round a comparison will change its answer, however late that is, and the run jumps there.
@@ -19,11 +19,11 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.lifting import extensible_ranges, lift
-from conclave.checking.beyond.linear_numbers import NotLinear, Validity, linear
+from conclave.checking.beyond.linear_numbers import Validity, linear
 from conclave.checking.beyond.stepper import TypeTooSmall
-from conclave.checking.timing.silent_runs import Event, Loop, Silence, SilentRuns
+from conclave.checking.timing.silent_runs import Event, Loop, Silence, SilentRuns, link_of
 from conclave.language.data.sizes import SIZES
-from conclave.language.data.types import Plain
+from conclave.language.data.types import MapType, Plain
 from conclave.language.election import Election
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import invariants_of
@@ -107,7 +107,6 @@ class _Survey:
         """One of each kind."""
         self._falling: set[str] = set()
         """The variables in which a number has gone down, so that it is no term."""
-        self._is_linear = False
         self._quiet_timers: set[Hashable] = set()
         self._excess = 0
         """The ticks that counting adds."""
@@ -116,6 +115,8 @@ class _Survey:
 
     def patience(self) -> Patience:
         starts = self._run_with_answers()
+        for initial in starts[:1]:
+            self._stall_each_link(initial)
         for state in starts:
             self._suffer_faults(state, times=2)  # a crash and a restart
         last_heard = [(process, state) for process, _, _, state in self._reactions.values()]
@@ -147,6 +148,15 @@ class _Survey:
                     starts.append(end)
         return starts
 
+    def _stall_each_link(self, initial: State) -> None:
+        """Run all timers until nothing new happens, and from there on without each link that has been used."""
+        timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
+        steady = self._events_until_quiet(initial, Silence(timers))[-1].state
+        handlers = {rule.name for rule in self._model.rules if rule.network}
+        links = dict.fromkeys(link_of(step) for _, step, _, _ in self._reactions.values() if step.rule in handlers)
+        for link in links:
+            self._run(steady, Silence(timers, link=link))
+
     def _suffer_faults(self, state: State, times: int) -> None:
         for rule in self._model.rules if times else ():
             is_off = rule.bound is not None and not self._model.parameters.get(rule.bound)
@@ -163,13 +173,17 @@ class _Survey:
                     self._suffer_faults(after, times - 1)
 
     def _note_reaction(self, process: Plain, step: Step, before: State, after: State) -> None:
-        if not self._is_linear:
-            arguments = tuple(map_numbers(one.type, one.value, bool) for one in step.arguments)
-            kind = process, step.rule, arguments, self._changes(before, after)
-            self._reactions.setdefault(kind, (process, step, before, after))
+        arguments = tuple(map_numbers(one.type, one.value, bool) for one in step.arguments)
+        kind = process, step.rule, arguments, self._changes(before, after)
+        self._reactions.setdefault(kind, (process, step, before, after))
 
     def _run(self, state: State, silence: Silence) -> State:
         """Note by how much the last news comes later than each timeout once. Return the state with that news."""
+        events = self._events_until_quiet(state, silence)
+        self._note_excess(events)
+        return events[-1].state
+
+    def _events_until_quiet(self, state: State, silence: Silence) -> list[Event]:
         event = self._runs.start(state, silence)
         timers = frozenset(timer.timeout for timer in event.running), len(silence.processes)
         max_quiet = _FEW_QUIET_EVENTS if timers in self._quiet_timers else _MAX_QUIET_EVENTS
@@ -177,6 +191,7 @@ class _Survey:
         last_alike: dict[Hashable, int] = {}
         visited: set[Hashable] = set()
         observed: dict[Hashable, list[frozenset[str]]] = {}
+        known: set[Hashable] = set()
         last_news = 0
 
         while len(events) < _MAX_EVENTS and (following := self._runs.after(event, silence)) is not None:
@@ -185,11 +200,14 @@ class _Survey:
             growing = self._changes(event.state, following.state) & self._with_numbers(event.state)
             event = following
             events.append(event)
-            earlier = observed.setdefault(self._observe(event), [])
-            if growing not in earlier:
-                has_stopped = any(growing < more for more in earlier)  # then the news was the number's last step
-                last_news = len(events) - (2 if has_stopped else 1)
-                earlier.append(growing)
+            facts = self._observe(event)
+            earlier = observed.setdefault(facts, [])
+            if not facts | growing <= known:  # a new combination of known facts is no news
+                known |= facts | growing
+                last_news = len(events) - 1
+            elif growing not in earlier and any(growing < more for more in earlier):  # a number has stopped
+                last_news = len(events) - 2
+            earlier.append(growing)
             if (event.state, event.left) in visited:
                 break
             if len(events) - last_news > max_quiet:
@@ -210,28 +228,31 @@ class _Survey:
                 event = loop.after(int(rounds))
                 events.append(event)
                 last_alike.clear()
-
-        self._note_excess(events[: last_news + 1])
-        return events[last_news].state
+        return events[: last_news + 1]
 
     def _note_excess(self, events: list[Event]) -> None:
-        timeouts = Counter(event.timer.timeout.rule.name if event.timer else "" for event in events[1:])
         timing = timing_of(self._model)
-        once = sum(ticks for name, ticks in timing.waits.items() if name in timeouts or name not in timing.timeouts)
-        excess = sum(event.delay for event in events if not event.timer or event.timer.timeout.has_deadline) - once
-        if excess <= 0:
+        expiries = Counter(event.timer for event in events if event.timer)
+        names = [timer.timeout.rule.name for timer in expiries]
+        time = sum(event.delay for event in events if not event.timer or event.timer.timeout.has_deadline)
+        time -= sum(ticks for name, ticks in timing.waits.items() if name not in timing.timeouts)
+        self._excess = max(self._excess, time - sum(timing.waits.get(name, 0) for name in {*names}))
+        if time <= sum(timing.waits.get(name, 0) for name in names):  # nodes may wait in turn, but none counts
             return
-        self._excess = max(self._excess, excess)
-        self._counted |= {name for name, times in timeouts.items() if times > 1}
+        self._counted |= {timer.timeout.rule.name for timer, times in expiries.items() if times > 1}
 
-        # A number that only grows, and does so once, is the term that follows the count.
+        # A number that only grows is a term, unless it does so more often than there are elections in such a run.
         changes = Counter(name for one, other in pairwise(events) for name in self._changes(one.state, other.state))
         growing = self._with_numbers(events[-1].state) - self._falling
-        self._counts |= {name for name, times in changes.items() if times > 1 or name not in growing}
+        self._counts |= {name for name, times in changes.items() if times > 2 or name not in growing}
 
-    def _observe(self, event: Event) -> Hashable:
+    def _observe(self, event: Event) -> frozenset[Hashable]:
         values = tuple(self._holds(predicate, event.state) for predicate in (*self._leads.values(), *self._invariants))
-        return outline_of(self._model, event.state), values, event.running, event.links
+        facts: list[Hashable] = [values, *event.running, *event.links]
+        for (name, typ), value in zip(self._model.variables.items(), outline_of(self._model, event.state), strict=True):
+            entries = value if isinstance(typ, MapType) and value is not None else [value]
+            facts += ((name, k, entry) for k, entry in enumerate(entries))
+        return frozenset(facts)
 
     def _leaders(self, state: State) -> set[Plain]:
         return {node for node, predicate in self._leads.items() if self._holds(predicate, state)}
@@ -264,8 +285,7 @@ class _Survey:
         """Return how many further rounds are known to repeat a loop."""
         validity = Validity()
         event = loop.events[-1]._replace(state=loop.state_after(linear(0, 1, validity)))
-        self._is_linear = True
-        try:
+        with self._runs.with_linear_numbers():
             for expected in loop.events[1:]:
                 following = self._runs.after(event, silence)
                 if following is None or self._observe(following) != self._observe(expected):
@@ -273,10 +293,7 @@ class _Survey:
                 event = following
             is_alike = event.left == loop.after(1).left and event.state == loop.state_after(linear(1, 1, validity))
             return (validity.rounds or inf) if is_alike else 0
-        except NotLinear:
-            return 0
-        finally:
-            self._is_linear = False
+        return 0
 
     def _rounds_to_other_reaction(self, loop: Loop) -> float:
         """A count may matter only when a message arrives: a node grants a vote if it has missed five heartbeats."""
@@ -285,6 +302,6 @@ class _Survey:
         growing = loop.state_after(linear(0, 1, validity))
         for _, step, before, _ in self._reactions.values() if counts else ():
             parts = zip(self._model.variables, growing, before, strict=True)
-            with suppress(NotLinear):
+            with self._runs.with_linear_numbers():
                 self._runs.take(tuple(grown if name in counts else value for name, grown, value in parts), step)
         return validity.rounds or inf

@@ -5,10 +5,12 @@ answer at once. The steps are the model's own Python, in a copy without bounds.
 """
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from math import inf
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
+from conclave.checking.beyond.linear_numbers import NotLinear
 from conclave.checking.beyond.stepper import TypeTooSmall
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.types import OutOfRange, Plain
@@ -18,8 +20,10 @@ from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.durations import with_entry
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers, skip_ticks
+from conclave.semantics.interpreter.clocked_steps import ClockedSteps
 from conclave.semantics.interpreter.growth import growth_between, numbers_of, with_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.results.scope_text import belongs_to_environment
 
 _MAX_REACTIONS = 60
@@ -27,10 +31,15 @@ _MAX_REACTIONS = 60
 
 
 class Silence(NamedTuple):
-    """The ``timers`` that expire, and the ``processes`` that hear nothing."""
+    """The ``timers`` that expire, the ``processes`` that hear nothing, and the target and source of a stalled link."""
 
     timers: Sequence[RuleTimer]
     processes: Collection[Plain] = ()
+    link: tuple[Plain, ...] = ()
+
+
+def link_of(receipt: Step) -> tuple[Plain, ...]:
+    return tuple(end.value for end in receipt.arguments[:2])
 
 
 class Event(NamedTuple):
@@ -92,8 +101,8 @@ class SilentRuns:
     ) -> None:
         self.model = lifted
         self.interpreter = Interpreter(lifted)
-        assert self.interpreter.clocked is not None
-        self._clocked = self.interpreter.clocked
+        self._remembering = RememberingInterpreter(lifted)
+        self._is_linear = False
         self._extensible = extensible
         self._on_reaction = on_reaction
 
@@ -113,6 +122,22 @@ class SilentRuns:
                 self.transient[timer.timeout.waited] = with_entry(
                     self.transient[timer.timeout.waited], timer.indices, 1
                 )
+
+    @property
+    def _clocked(self) -> ClockedSteps:
+        clocked = (self.interpreter if self._is_linear else self._remembering).clocked
+        assert clocked is not None
+        return clocked
+
+    @contextmanager
+    def with_linear_numbers(self) -> Iterator[None]:
+        """Such numbers note their comparisons, so each step is executed. The block ends if they cannot follow one."""
+        self._is_linear = True
+        try:
+            with suppress(NotLinear):
+                yield
+        finally:
+            self._is_linear = False
 
     def start(self, state: State, silence: Silence) -> Event:
         return self._settled(Event(state), silence)
@@ -155,7 +180,8 @@ class SilentRuns:
             reaction = next((found for found in self._react(states[-1], silence) if found[-1] not in states), None)
             if reaction is None:
                 break
-            self._on_reaction(*reaction)
+            if not self._is_linear:
+                self._on_reaction(*reaction)
             states.append(reaction[-1])
 
         reacted = self._clocked.moment(states[-1])
@@ -169,5 +195,6 @@ class SilentRuns:
         for rule in self._reactions:
             for step in self.interpreter.steps(state, [rule]):
                 actor = None if rule.actor is None else step.arguments[rule.actor].value
-                if actor not in silence.processes and (successor := self.take(state, step)) is not None:
+                is_silent = actor in silence.processes or (rule.network and link_of(step) == silence.link)
+                if not is_silent and (successor := self.take(state, step)) is not None:
                     yield actor, step, state, successor

@@ -52,12 +52,11 @@ def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
     if timing.leader_within is not None or len(names) > 1 or names[0] not in timing.waits:
         return True
     (name,) = names
-    durations = {timer.duration for timer in timing.timers.values() if timer.timeout.rule.name == name}
-    if len(durations) > 1 or None in durations or 2 * timing.waits[name] < sum(timing.waits.values()):
+    if not timing.has_one_duration(name) or 2 * timing.waits[name] < sum(timing.waits.values()):
         return True
     from conclave.checking.timing.patience import patience_of
 
-    return patience_of(model).time > 0
+    return bool(patience_of(model).counts)
 
 
 def _urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], bool] = bool) -> list[str]:

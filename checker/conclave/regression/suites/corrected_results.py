@@ -54,6 +54,8 @@ def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
         yield "ties were assumed to stop even if chance does not stop them"
     if verdict.beyond or (verdict.horizon and verdict.unknown_since == "0.10.0"):
         yield "a bound could hide a violation, if it was a constant or stopped time"
+    if verdict.is_proof and verdict.horizon and entry.expected == Outcome.VIOLATED.value:
+        yield "a run beyond a bound counted even if it relied on the bound's constant"
 
 
 def _of_outages(model: Any, entry: Entry) -> Iterator[str]:

@@ -20,7 +20,12 @@ from conclave.semantics.results.verdict import Verdict
 _MAX_LENGTH = 40
 """Longer definitions were recorded as a digest."""
 
-_NEW_IN_0_10 = (AssumptionKind.OBSERVES, AssumptionKind.REACHABLE, AssumptionKind.UNTIED_OUTAGES)
+_NEW_IN_0_10 = (
+    AssumptionKind.NO_DRIFT,
+    AssumptionKind.OBSERVES,
+    AssumptionKind.REACHABLE,
+    AssumptionKind.UNTIED_OUTAGES,
+)
 
 _FORMS = {
     r"runs without a model error": LimitKind.MODEL_ERRORS.value,

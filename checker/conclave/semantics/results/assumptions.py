@@ -20,6 +20,7 @@ class AssumptionKind(Enum):
     """At most ``covered`` timeouts expire early, or else finitely many."""
     TIES_STOP = "ties stop"
     UNTIED_OUTAGES = "untied outages"
+    NO_DRIFT = "no drift"
     LATENCY = "latency"
     """Messages take at most ``covered``, in the unit of the model's durations."""
     SLOW_LINKS = "slow links"
