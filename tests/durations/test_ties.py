@@ -7,6 +7,7 @@ import pytest
 from conclave import check
 from tests.generation.examples import batches
 from tests.language.snippets import load_class
+from tests.random_cases import middle
 
 pytestmark = pytest.mark.soundness
 
@@ -101,3 +102,42 @@ def test_an_outage_that_cannot_avoid_ties_has_no_limit(seeds):
         after = (rng.choice([0, delay]), delay)
         cls = load_class(LOCK.format(delay=after, shortest=1, longest=2, collides=True))
         assert sign_within(cls, delay - 1) != "✓"
+
+
+PINGS = """
+from conclave import *
+
+class Pings(Election):
+    n = Param(2)
+    early_timeouts = Param(0)
+    is_asking = Map(Election.Node, bool)
+    leader = Map(Election.Node, Election.Node)
+    net = Network(Election.Node, carries=bool)
+
+    @timeout(i=Election.Node, random=True)
+    def ping(self, i):
+        when(not self.is_asking[i])
+        self.is_asking[i] = True
+        self.net.send(i, 1 - i, True)
+
+    @receive(net)
+    def on_message(self, i, sender, is_ping):
+        self.leader[i] = i if is_ping and self.is_asking[i] and {is_harmful} else 0
+        if is_ping:
+            self.net.send(i, sender, False)
+        else:
+            self.is_asking[i] = False
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+
+
+@pytest.mark.parametrize("engine", ["explorer", middle("por"), middle("bdd")])
+@pytest.mark.parametrize(("is_harmful", "sign"), [(True, "?"), (False, "✓")])
+def test_a_race_that_returns_does_not_stop_without_durations_either(is_harmful, sign, engine):
+    run = check(load_class(PINGS.format(is_harmful=is_harmful)), properties="recovery", engine=engine)
+    assert run.verdict("recovery").outcome.sign == sign

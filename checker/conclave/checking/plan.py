@@ -30,13 +30,11 @@ from conclave.checking.asking.log import asking
 from conclave.checking.beyond import revision
 from conclave.checking.questions import asks_about_rivals, further_questions
 from conclave.checking.second_opinion import with_second_opinion
-from conclave.checking.timing.stopped_time import withhold_if_time_stops
 from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import fairness_for_starvation
-from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.interpreter.subject import Traits
@@ -174,12 +172,14 @@ def _start_walks_with_counters(check: Check, of_states: Run) -> None:
 
 
 def _stopped_time(check: Check) -> Run:
+    from conclave.checking.timing.stopped_time import withhold_if_time_stops
+
     return withhold_if_time_stops(check.request, check.result, check.ask)
 
 
 def _limits_outages_with_ties(check: Check) -> bool:
     model = check.request.model
-    return timing_of(model).leader_within is not None and bool(tying_timeouts(model.rules))
+    return timing_of(model).leader_within is not None and bool(timing_of(model).random_timeouts(model.rules))
 
 
 def _tied_outages(check: Check) -> Run:

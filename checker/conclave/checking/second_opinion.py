@@ -1,16 +1,19 @@
 """Has a short search by the explorer test the temporal proofs of other engines, for what only all states show.
 
-That is a recovery which every loss of the leader excuses, and a property which holds only because of the horizon.
+That is a recovery which every loss of the leader excuses, and a property which holds only because of the horizon,
+or of ties that chance does not stop.
 """
 
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.version import version_key
 from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -32,7 +35,12 @@ def with_second_opinion(request: Request, result: Run, ask: Ask) -> Run:
 
     try:
         with time_limit(request.deadline):
-            names = [v.property for v in proofs if v.horizon or (v.property == _RECOVERY and _may_be_excused(model))]
+            has_ties = bool(timing_of(model).random_timeouts(model.rules))
+            names = [
+                v.property
+                for v in proofs
+                if v.horizon or has_ties or (v.property == _RECOVERY and _may_be_excused(model))
+            ]
             if not names:
                 return result
             found = ask(follow_up(request, model, names, _MAX_STATES), EXPLORER)
@@ -48,7 +56,9 @@ def with_second_opinion(request: Request, result: Run, ask: Ask) -> Run:
 
 def _revised(proof: Verdict, explored: Verdict) -> Verdict:
     if proof.horizon and explored.cause is Cause.HORIZON:
-        return replace(explored, unknown_since="0.9.0")
+        return replace(explored, unknown_since=max(explored.unknown_since, "0.9.0", key=version_key))
+    if explored.cause is Cause.INCONCLUSIVE and explored.trace is not None:
+        return explored
     return replace(proof, vacuous=proof.vacuous or explored.vacuous) if proof.property == _RECOVERY else proof
 
 

@@ -20,6 +20,8 @@ from conclave.language.data.sizes import SIZES, size_overrides
 from conclave.language.model import Model, State
 from conclave.language.rules import ON_BOUND
 from conclave.language.steps import LimitRecorder, Step
+from conclave.language.timeouts.parameters import TimeParameter
+from conclave.language.timeouts.timing import TooManyTicks, timing_of
 from conclave.semantics.frontend.source import body_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.widened_model import embed_state
@@ -44,6 +46,7 @@ def named_values(model: Model) -> list[Named]:
     """Return the model's own parameters, and the constants that its code may read."""
     cls = type(model)
     given = {"n"}.union(*map(vars, filter(is_environment_class, cls.__mro__)))
+    given |= {name for name, declared in model.declared_parameters.items() if isinstance(declared, TimeParameter)}
     found = [Named(name, model.parameters[name]) for name in model.declared_parameters if name not in given]
 
     names = names_in_user_code(cls)
@@ -116,7 +119,8 @@ def raised(model: Model, numbers: Collection[Named], *preferred: int) -> Iterato
                 values[SIZES] = with_longer_ranges(size_overrides(model), amount)
             try:
                 wide = type(model)(**{**model.parameters, **values})
-            except ConclaveError:
+                timing_of(wide).require_ticks()
+            except (ConclaveError, TooManyTicks):
                 continue
             yield wide
             return

@@ -30,7 +30,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
-from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.interpreter.swarm import random_run
 
 _RUNS = 6
@@ -83,6 +82,8 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
 
 def _timed_messages(model: Model, ticks: int) -> Iterator[tuple[int, Message]]:
     """Yield the messages of a run without faults, each with its tick. Deliveries come first, so that ties are rare."""
+    from conclave.semantics.interpreter.remembering import RememberingInterpreter
+
     interpreter = RememberingInterpreter(model)
     rules = sorted((rule for rule in model.rules if rule.kind is not RuleKind.FAULT), key=lambda rule: not rule.network)
     passing = {rule.name for rule in rules if rule.timing is Pace.TICK}

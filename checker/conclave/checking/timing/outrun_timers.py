@@ -4,15 +4,15 @@ Time waits for a due step even if a bound cuts it off. That is harmless at the l
 timers stand as they did in the terms before. But a bound on numbered heartbeats ends every partition after a few of
 them, and the standby's timer never expires.
 
-So the states in which a step is cut off are compared with those in which it is taken, under the same faults. The bound
-*outruns* a timer that has come further in one of the former than in any of the latter. The first
-election can hide that, since its timers run out before any heartbeat. So it also outruns a timer that is still
-running, and has been since before the last expiry of the timeout that is cut off.
+A bound *outruns* a timer that has come further where a step is cut off than anywhere else, under the same faults. That
+test is enough for the timeout that starts an election. For a heartbeat it is not, since the timers of the first
+election run out before any heartbeat. The bound then also outruns a timer that has gone on for more than a period.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, reduce
+from itertools import chain, product
 from typing import Any
 
 import numpy as np
@@ -22,7 +22,7 @@ from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.run_graph import evaluate_predicates
 from conclave.engines.search.exploration import Exploration
-from conclave.language.data.types import CounterType, FifoLeaf, IntType, MapType
+from conclave.language.data.types import CounterType, FifoLeaf, IntType, MapType, Type
 from conclave.language.election import Election
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT, Timeout
@@ -60,24 +60,29 @@ class TimerProgress:
 
         situation = reduce(_numbered_pairs, next(values))
         at_each_flag = [_numbered_pairs(situation, row) for row in next(values)]
-        at_each_count = [_numbered_pairs(situation, row) for _ in counts for row in np.sort(next(values), axis=0)]
+        at_each_count = {
+            name: [_numbered_pairs(situation, row) for row in np.sort(next(values), axis=0)] for name in counts
+        }
+        numbers = [stage for name in counts if _is_number(self._entry_type(name)) for stage in at_each_count[name]]
         for timer, duration in timers:
             is_counted = timer in patience.counted or timer in self._model.variables
-            stages = [situation, *at_each_count] if is_counted else [situation]
+            stages = [situation, *chain(*at_each_count.values())] if is_counted else [situation]
             ranked = np.sort(next(values), axis=0)
             for step, (is_cut, is_taken) in masks.items():
-                # The other nodes' timers of the same timeout have had as much time as the one that is cut off.
-                if step == timer and not is_counted and self._timing.has_one_duration(timer):
-                    continue
-                # A step that is no timeout has no period. The model's flags then tell the first election apart.
-                period = self._timing.waits.get(step)
-                own_stages = stages if period is not None else [*stages, *at_each_flag]
-                is_new = any(_sets_record(stage, row, is_cut, is_taken) for stage in own_stages for row in ranked)
-                if is_new or self._is_slower(timer, duration, ranked[:, is_cut], period):
+                if step not in self._timing.waits:  # it has no period, so flags tell the first election apart
+                    is_outrun = _sets_record([*stages, *at_each_flag], ranked, is_cut, is_taken)
+                elif step == timer and not is_counted and self._timing.has_one_duration(timer):
+                    is_outrun = False  # the other nodes' timers have had as much time as the one that is cut off
+                elif step in patience.periodic:
+                    is_outrun = _sets_record(stages, ranked, is_cut, is_taken)
+                    is_outrun |= self._is_slower(timer, duration, ranked[:, is_cut], self._timing.waits[step])
+                else:  # some roles and flags occur in the last term alone
+                    is_outrun = _sets_record([situation, *numbers] if is_counted else stages, ranked, is_cut, ~is_cut)
+                if is_outrun:
                     yield step, timer
 
-    def _is_slower(self, timer: str, duration: Duration | None, progress: NDArray[Any], period: int | None) -> bool:
-        if period is None or timer not in self._timing.waits:
+    def _is_slower(self, timer: str, duration: Duration | None, progress: NDArray[Any], period: int) -> bool:
+        if timer not in self._timing.waits:
             return False
         shortest = self._timing.waits[timer] if duration is None else duration.shortest
         return bool(((period + self._timing.latency < progress) & (progress < shortest)).any())
@@ -143,13 +148,17 @@ class TimerProgress:
         terms = self._terms
         flags = []
         for variable in sorted(self._written - self._timing.variables.keys()):
-            typ = self._model.variables[variable]
-            while isinstance(typ, MapType):
-                typ = typ.element_type
-            if typ.is_scalar and not isinstance(typ, IntType | CounterType):
+            typ = self._entry_type(variable)
+            if typ.is_scalar and not _is_number(typ):
                 are_set = (terms.lt(terms.int(cell.low), cell) for cell in self._cells_of(variable))
                 flags.append(reduce(terms.add, map(terms.number, are_set)))
         return flags
+
+    def _entry_type(self, variable: str) -> Type:
+        typ = self._model.variables[variable]
+        while isinstance(typ, MapType):
+            typ = typ.element_type
+        return typ
 
     @cached_property
     def _written(self) -> set[str]:
@@ -212,6 +221,10 @@ class TimerProgress:
             yield rows
 
 
+def _is_number(typ: Type) -> bool:
+    return isinstance(typ, IntType | CounterType)
+
+
 def _cases(value: Expr) -> set[Expr]:
     """Return what a conditional expression chooses from."""
     pending = [value]
@@ -227,8 +240,11 @@ def _numbered_pairs(first: NDArray[Any], second: NDArray[Any]) -> NDArray[Any]:
     return pairs if pairs.max() < pairs.size else np.unique(pairs, return_inverse=True)[1]
 
 
-def _sets_record(stage: NDArray[Any], progress: NDArray[Any], is_cut: BoolArray, is_taken: BoolArray) -> bool:
-    """Return whether a state that is cut off has more progress than all of its stage in which the step is taken."""
-    record = np.full(int(stage.max()) + 1, progress.min())
-    np.maximum.at(record, stage[is_taken], progress[is_taken])
-    return bool((progress[is_cut] > record[stage[is_cut]]).any())
+def _sets_record(stages: Iterable[NDArray[Any]], ranked: NDArray[Any], is_cut: BoolArray, others: BoolArray) -> bool:
+    """Return whether a state that is cut off has more progress than all ``others`` of its stage."""
+    for stage, progress in product(stages, ranked):
+        record = np.full(int(stage.max()) + 1, progress.min())
+        np.maximum.at(record, stage[others], progress[others])
+        if (progress[is_cut] > record[stage[is_cut]]).any():
+            return True
+    return False

@@ -56,11 +56,17 @@ _MIN_JUMP = 10
 
 
 class Patience(NamedTuple):
-    """The time that counting adds to the sum of all durations, the variables that count, and the timeouts."""
+    """The ``time`` that counting adds to the sum of all durations.
+
+    counts: the variables that count.
+    counted: the timeouts whose expiries they count.
+    periodic: the timeouts that go on expiring if nothing fails, as heartbeats do.
+    """
 
     time: int = 0
     counts: frozenset[str] = frozenset()
     counted: frozenset[str] = frozenset()
+    periodic: frozenset[str] = frozenset()
 
 
 def patience_of(model: Model) -> Patience:
@@ -112,6 +118,7 @@ class _Survey:
         """The ticks that counting adds."""
         self._counts: set[str] = set()
         self._counted: set[str] = set()
+        self._periodic: set[str] = set()
 
     def patience(self) -> Patience:
         starts = self._run_with_answers()
@@ -125,7 +132,7 @@ class _Survey:
             self._run(self._runs.without_messages(state), silence)
 
         time = self._excess * timing_of(self._model).resolution
-        return Patience(time, frozenset(self._counts), frozenset(self._counted))
+        return Patience(time, frozenset(self._counts), frozenset(self._counted), frozenset(self._periodic))
 
     def _run_with_answers(self) -> list[State]:
         """Return the initial states, and those in which such runs end."""
@@ -151,7 +158,13 @@ class _Survey:
     def _stall_each_link(self, initial: State) -> None:
         """Run all timers until nothing new happens, and from there on without each link that has been used."""
         timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
-        steady = self._events_until_quiet(initial, Silence(timers))[-1].state
+        events, last_news = self._events_until_quiet(initial, Silence(timers))
+        later = events[-1]
+        for _ in range(2 * len(timers)):
+            if (following := self._runs.after(later, Silence(timers))) is not None:
+                later = following
+                self._periodic |= {later.timer.timeout.rule.name} if later.timer else set()
+        steady = events[last_news].state
         handlers = {rule.name for rule in self._model.rules if rule.network}
         links = dict.fromkeys(link_of(step) for _, step, _, _ in self._reactions.values() if step.rule in handlers)
         for link in links:
@@ -179,11 +192,12 @@ class _Survey:
 
     def _run(self, state: State, silence: Silence) -> State:
         """Note by how much the last news comes later than each timeout once. Return the state with that news."""
-        events = self._events_until_quiet(state, silence)
-        self._note_excess(events)
-        return events[-1].state
+        events, last_news = self._events_until_quiet(state, silence)
+        self._note_excess(events[: last_news + 1])
+        return events[last_news].state
 
-    def _events_until_quiet(self, state: State, silence: Silence) -> list[Event]:
+    def _events_until_quiet(self, state: State, silence: Silence) -> tuple[list[Event], int]:
+        """Return the events of a run until it repeats, and the place of the last one that brings news."""
         event = self._runs.start(state, silence)
         timers = frozenset(timer.timeout for timer in event.running), len(silence.processes)
         max_quiet = _FEW_QUIET_EVENTS if timers in self._quiet_timers else _MAX_QUIET_EVENTS
@@ -228,7 +242,7 @@ class _Survey:
                 event = loop.after(int(rounds))
                 events.append(event)
                 last_alike.clear()
-        return events[: last_news + 1]
+        return events, last_news
 
     def _note_excess(self, events: list[Event]) -> None:
         timing = timing_of(self._model)

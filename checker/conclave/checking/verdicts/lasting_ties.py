@@ -52,6 +52,10 @@ def _end_components_with_ties(runs: RunGraph, region: BoolArray, labels: BoolArr
     is_drawn = is_tick | runs.labels_of(lambda rule: rule.method in random and rule.kind is not RuleKind.FAULT)
     is_awaited = ~is_drawn & runs.labels_of(timing.is_urgent)
     is_tie = runs.labels_of(timing.is_random_tie)
+    if timing.waits_for_halts:  # chance decides only whether a timeout joins the first, or any other step follows
+        is_tick = np.zeros_like(is_tick)
+        is_drawn = is_tie
+        is_awaited = ~runs.labels.faults()
 
     is_left_by_chance = np.zeros_like(region)
     while region.any():

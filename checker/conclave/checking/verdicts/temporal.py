@@ -77,8 +77,9 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
 
         verdict = unless_ties_are_endless(runs, verdict)
-        if verdict.outcome is Outcome.HOLDS and prop is not NO_STARVED_TIMEOUT:
-            verdict = _with_lasting_ties(runs, prop, verdict)
+    may_excuse_ties = not is_ctl(formula) and prop is not NO_STARVED_TIMEOUT
+    if verdict.outcome is Outcome.HOLDS and may_excuse_ties and timing.random_timeouts(runs.exploration.model.rules):
+        verdict = _with_lasting_ties(runs, prop, verdict)
     # ``timing/tied_outages.py`` needs the figure even if recovery is not checked.
     has_figure = prop.function is recovery or (prop is NO_STARVED_TIMEOUT and timing.leader_within is not None)
     if verdict.outcome is Outcome.HOLDS and has_figure and timing.has_durations:
@@ -109,8 +110,8 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
     if lasso is None:
         return verdict
     trace = replay(model, *runs.lasso(lasso))
-    if needs_trap(prop, trace):
-        reason = "chance does not stop the ties in this run, and whether its random choices do is not decided"
+    if needs_trap(prop, trace) or not timing_of(model).has_durations:
+        reason = "the race in this loop returns whichever durations are drawn, so its ties may never stop"
         return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, since="0.10.0")), trace=trace)
     return confirm_violation(replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused))
 

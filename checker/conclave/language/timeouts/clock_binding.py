@@ -150,7 +150,7 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations) ->
     is_guess = not all(possible.is_complete for possible in durations.values()) or (reads_state and is_lifted(model))
     most = max(longest for _, longest in known)
     if is_guess:
-        most = min(max(most, _GUESSED_TICKS), _MAX_TICKS)
+        most = min(max(most, _GUESSED_TICKS, *clock.waits.values()), _MAX_TICKS)
     if most > _MAX_TICKS:
         clock.too_long = most
     timeout = Timeout(

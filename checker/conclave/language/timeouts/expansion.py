@@ -112,7 +112,8 @@ def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
 def _other_ways(model: Any, rule: Rule, is_random: bool) -> Iterator[Rule]:
     if DUE in model.variables and rule.actor is not None:
         # Temporal properties are about the runs in which faults stop, and that is what chance does to ties.
-        tie = _as_fault(rule) if is_random else replace(rule, timing=Pace.LATE)
+        is_excused = is_random and _ENDLESS_TIES not in size_overrides(model)
+        tie = _as_fault(rule) if is_excused else replace(rule, timing=Pace.LATE)
         yield replace(tie, name=rule.name + Expiry.TOGETHER.value, expiry=Expiry.TOGETHER)
     yield from _early(model, rule)
 

@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import Engine
-from conclave.checking.timing.stopped_time import may_outrun_timers
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
@@ -249,7 +248,11 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 
 
 def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, str], ...] | None:
-    if exploration.persistent is not None or not may_outrun_timers(exploration.request, result.verdicts[0]):
+    if exploration.persistent is not None or not result.verdicts[0].horizon:
+        return None
+    from conclave.checking.timing.stopped_time import may_outrun_timers
+
+    if not may_outrun_timers(exploration.request, result.verdicts[0]):
         return None
     from conclave.checking.timing.outrun_timers import TimerProgress
 
