@@ -99,7 +99,7 @@ def used_members(cls: type) -> list[object]:
         elif isinstance(value, FunctionType):
             if not str(value.__module__).startswith("conclave."):
                 reached += [*names_in(value.__code__), *value.__code__.co_consts, *_helpers_of(value), vars(value)]
-        elif not isinstance(value, type | ModuleType):
+        elif type(value).__module__.startswith("conclave.language."):  # a declaration or a mark may hold a function
             reached.append(getattr(value, "__dict__", None))
     return [member for _, member in members if id(member) in visited]
 
