@@ -79,14 +79,20 @@ class _Outages:
 
     def __init__(self, runs: RunGraph, is_leaderless: BoolArray) -> None:
         self._runs = runs
-        self._graph = graph = runs.graph
+        self._graph = runs.graph
         self._is_leaderless = is_leaderless
         self._goes_on = runs.labels_of(lambda rule: rule.kind is not RuleKind.FAULT and rule not in HORIZONS)
         self._is_tie = runs.labels_of(lambda rule: rule.is_clocked_tie)
         self._is_untied = self._goes_on & ~self._is_tie
         self._is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)
-        self._part = graph.part(is_leaderless, self._goes_on)
-        self._is_cut_off = is_leaderless & graph.origins(runs.transitions_of(lambda rule: rule is HORIZONS[0]))
+
+    @cached_property
+    def _part(self) -> Graph:
+        return self._graph.part(self._is_leaderless, self._goes_on)
+
+    @cached_property
+    def _is_cut_off(self) -> BoolArray:
+        return self._is_leaderless & self._graph.origins(self._runs.transitions_of(lambda rule: rule is HORIZONS[0]))
 
     def longest(self) -> Extremum:
         return longest_stretch(self._graph, ~self._is_leaderless, self._goes_on, self._is_tick, self._runs.trimmed)
@@ -96,6 +102,8 @@ class _Outages:
 
     def have_endless_ties(self) -> bool:
         """Return whether an outage can repeat a tie, or ties add whole rounds to it until a bound ends it."""
+        if not self._is_tie.any():
+            return False
         part = self._part
         ties = Moves.of(part).where(part.labeled(self._is_tie))
         region = region_of(self._is_leaderless)
