@@ -176,3 +176,32 @@ def test_a_timer_of_no_node_has_no_own_parameter(load):
 def test_too_many_ticks_are_unknown(engine):
     verdict = check("raft-timed", engine=engine, properties="uniqueness", latency=100_001).verdict("uniqueness")
     assert verdict.outcome.sign == "?" and (engine == "bdd" or "100001 ticks" in verdict.reason)
+
+
+TOKEN = """\
+from conclave import *
+
+class Token(Election):
+    holder = Var(Optional(Election.Node))
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=100)
+    def take(self, i):
+        when(self.holder is None)
+        self.holder = i
+
+    @receive(net)
+    def ignore(self, i, sender, message):
+        pass
+
+    def is_leader(self, i):
+        return self.holder == i
+"""
+
+
+def test_the_engine_that_is_advised_for_too_many_ticks_answers(tmp_path):
+    path = tmp_path / "holder.py"
+    path.write_text(TOKEN)
+    question = {"properties": "uniqueness", "latency": 100_001}
+    assert "--engine every-n" in check(str(path), engine="explorer", **question).verdict("uniqueness").reason
+    assert check(str(path), engine="every-n", **question).verdict("uniqueness").is_proof

@@ -14,6 +14,7 @@ from conclave.language.diagnostics.warnings import with_own_warnings
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model
 from conclave.language.partitions import Partitions
+from conclave.language.timeouts.timing import TooManyTicks
 from conclave.semantics.compiler.access_log import ON_COMPILED, CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
@@ -86,7 +87,7 @@ def _compile_small(model: Model) -> list[CompiledSteps]:
     if isinstance(model, Crashes) and model.n > _FEW_NODES:
         with suppress(ConclaveError):  # other parameters may need this n
             model = type(model)(**{**model.parameters, "n": _FEW_NODES})
-    with watching_compiler(model) as compiled, suppress(ConclaveError):
+    with watching_compiler(model) as compiled, suppress(ConclaveError, TooManyTicks):
         compile_model(with_own_warnings(model), [], for_search=True)
     return compiled
 
