@@ -7,7 +7,7 @@ functions below it ask these observers on behalf of the properties and of the cl
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from conclave.language.classes.bytecode import calls_base, is_user_class, uses_any
+from conclave.language.classes.bytecode import branches_before, calls_base, is_user_class, uses_any
 from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility import flags
 from conclave.language.faults.clocks import Clocks
@@ -57,7 +57,8 @@ def _may_withhold(cls: Any, repair: str) -> bool:
         return True
     own = [vars(base)[repair] for base in cls.__mro__ if is_user_class(base) and repair in vars(base)]
     names = {name for method in own for name in names_in(method.__code__)} - {repair}
-    return not all(calls_base(method, repair) for method in own) or "when" in names | reachable_names(cls, names)
+    may_skip = any(not calls_base(method, repair) or branches_before(method, repair) for method in own)
+    return may_skip or "when" in names | reachable_names(cls, names)
 
 
 class Election(FailureDetector, Clocks, UnreliableLinks):

@@ -53,7 +53,10 @@ def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
 
     outages = _Outages(runs, is_leaderless)
     excludes_ties = outages.have_endless_ties()
-    longest = outages.longest_without_ties() if excludes_ties else outages.longest()
+    longest = outages.longest_between_ties() if excludes_ties else outages.longest()
+    excludes_ties &= longest.value is not None  # an outage that outlasts its last tie forever is not excused
+    if excludes_ties:
+        longest = outages.longest_without_ties()
     if excludes_ties and longest.value is not None and outages.have_forced_ties(longest.value):
         return Failover(None, is_exact, has_forced_ties=True)
 
@@ -96,6 +99,9 @@ class _Outages:
 
     def longest(self) -> Extremum:
         return longest_stretch(self._graph, ~self._is_leaderless, self._goes_on, self._is_tick, self._runs.trimmed)
+
+    def longest_between_ties(self) -> Extremum:
+        return longest_stretch(self._graph, ~self._is_leaderless, self._is_untied, self._is_tick, self._runs.trimmed)
 
     def longest_without_ties(self) -> Extremum:
         return longest_stretch(self._graph, self._untied.depth < 0, self._is_untied, self._is_tick, self._runs.trimmed)

@@ -144,13 +144,16 @@ class TimerProgress:
         return sorted(stepped & reset)
 
     def _flags(self) -> list[Expr]:
-        """Return for each own variable without numbers how many of its cells have left their first value."""
+        """Return for each own variable without counters how many of its cells have left their first value."""
         terms = self._terms
+        initial = self._system.encode(next(self._model.initial_states()))
         flags = []
         for variable in sorted(self._written - self._timing.variables.keys()):
             typ = self._entry_type(variable)
-            if typ.is_scalar and not _is_number(typ):
-                are_set = (terms.lt(terms.int(cell.low), cell) for cell in self._cells_of(variable))
+            if typ.is_scalar and not isinstance(typ, CounterType):
+                # One value for all cells, so that symmetric states agree.
+                first = min(initial[cell] for cell in self._system.places[variable][1])
+                are_set = (terms.truth(terms.sub(cell, terms.int(first))) for cell in self._cells_of(variable))
                 flags.append(reduce(terms.add, map(terms.number, are_set)))
         return flags
 

@@ -92,18 +92,20 @@ def _patience(cls: type[Model], parameters: tuple[tuple[str, Any], ...]) -> Pati
 
 def _longest(model: Model, extensible: Collection[str]) -> Patience:
     """A step for which time does not wait may be what counts, or may cut a count short. So try with and without it."""
-    own = (rule for rule in model.rules if not belongs_to_environment(rule))
-    possible = [rule for rule in own if rule.expiry is None and rule.kind is not RuleKind.FAULT]
-    choices = [possible, [*filter(timing_of(model).is_urgent, possible)]]
-    choices += [[other for other in possible if other is not rule] for rule in possible if rule not in choices[1]]
-    surveys = (_Survey(model, reactions, extensible) for reactions in dict.fromkeys(map(tuple, choices)))
+    timing = timing_of(model)
+    own = [rule for rule in model.rules if not belongs_to_environment(rule) and rule.kind is not RuleKind.FAULT]
+    plain = [rule.name for rule in own if rule.expiry is None and not timing.is_urgent(rule)]
+    optional = plain + [name for name, timeout in timing.timeouts.items() if not timeout.has_deadline]
+    omissions = [[], plain, optional, *([name] for name in optional)]
+    choices = (tuple(rule for rule in own if rule.name not in omitted) for omitted in omissions)
+    surveys = (_Survey(model, rules, extensible) for rules in dict.fromkeys(choices))
     return max((survey.patience() for survey in surveys), key=lambda patience: patience.time)
 
 
 class _Survey:
-    def __init__(self, model: Model, reactions: Sequence[Rule], extensible: Collection[str]) -> None:
+    def __init__(self, model: Model, rules: Sequence[Rule], extensible: Collection[str]) -> None:
         self._model = model
-        self._runs = SilentRuns(model, reactions, extensible, self._note_reaction)
+        self._runs = SilentRuns(model, rules, extensible, self._note_reaction)
         self._everyone = {*parties(model), *self._runs.timers} - {None}
         nodes = model.Node if isinstance(model, Election) and type(model).is_leader is not Election.is_leader else ()
         self._leads: dict[Plain, Callable[[Any], Any]] = {node: partial(leads, i=node) for node in nodes}
@@ -114,6 +116,7 @@ class _Survey:
         self._falling: set[str] = set()
         """The variables in which a number has gone down, so that it is no term."""
         self._quiet_timers: set[Hashable] = set()
+        self._stalled_after: set[Step] = set()
         self._excess = 0
         """The ticks that counting adds."""
         self._counts: set[str] = set()
@@ -123,9 +126,13 @@ class _Survey:
     def patience(self) -> Patience:
         starts = self._run_with_answers()
         for initial in starts[:1]:
-            self._stall_each_link(initial)
+            self._note_periodic(self._stall_each_link(initial))
         for state in starts:
             self._suffer_faults(state, times=2)  # a crash and a restart
+        chosen = self._after_choices()
+        for state in chosen[:_MAX_STARTS]:
+            self._stall_each_link(state)
+        starts += chosen
         last_heard = [(process, state) for process, _, _, state in self._reactions.values()]
         for process, state in [*last_heard, *((process, state) for state in starts for process in self._runs.timers)]:
             silence = Silence(self._runs.timers.get(process, ()), self._everyone - {process})
@@ -155,20 +162,44 @@ class _Survey:
                     starts.append(end)
         return starts
 
-    def _stall_each_link(self, initial: State) -> None:
-        """Run all timers until nothing new happens, and from there on without each link that has been used."""
+    def _after_choices(self) -> list[State]:
+        """Return the states to which a rule leads that chooses more than its process."""
+        plain = (rule for rule in self._model.rules if not rule.network and rule.kind is not RuleKind.FAULT)
+        choosing = {rule.name: rule for rule in plain if len(rule.parameters) > (rule.actor is not None)}
+        taken = [(before, step.rule) for _, step, before, _ in self._reactions.values() if step.rule in choosing]
+        states = (state for before, name in taken for state in self._runs.choices(before, choosing[name]))
+        return [*dict.fromkeys(states)]
+
+    def _stall_each_link(self, start: State) -> Event:
+        """Run all timers until nothing new happens, and return that end. Stall each used link at its start and end."""
         timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
-        events, last_news = self._events_until_quiet(initial, Silence(timers))
-        later = events[-1]
-        for _ in range(2 * len(timers)):
-            if (following := self._runs.after(later, Silence(timers))) is not None:
-                later = following
-                self._periodic |= {later.timer.timeout.rule.name} if later.timer else set()
+        events, last_news = self._events_until_quiet(start, Silence(timers))
         steady = events[last_news].state
         handlers = {rule.name for rule in self._model.rules if rule.network}
         links = dict.fromkeys(link_of(step) for _, step, _, _ in self._reactions.values() if step.rule in handlers)
         for link in links:
             self._run(steady, Silence(timers, link=link))
+            early, last_news = self._events_until_quiet(start, Silence(timers, link=link))
+            early = early[: last_news + 1]
+            # A first election that merely takes another round is no count.
+            if any(times > 2 and name in self._falling for name, times in self._count_changes(early).items()):
+                self._note_excess(early)
+        return events[-1]
+
+    def _count_changes(self, events: list[Event]) -> Counter[str]:
+        return Counter(name for one, other in pairwise(events) for name in self._changes(one.state, other.state))
+
+    def _note_periodic(self, event: Event) -> None:
+        """Go on until the slowest timer has had its time, however many faster ones expire meanwhile."""
+        timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
+        time_left = max((ticks for _, ticks in event.left), default=0)
+        for count in range(_MAX_EVENTS):
+            following = self._runs.after(event, Silence(timers))
+            if following is None or (time_left < 0 and count >= 2 * len(timers)):
+                return
+            event = following
+            time_left -= event.delay
+            self._periodic |= {event.timer.timeout.rule.name} if event.timer else set()
 
     def _suffer_faults(self, state: State, times: int) -> None:
         for rule in self._model.rules if times else ():
@@ -181,8 +212,12 @@ class _Survey:
                     for process in victims:
                         self._note_reaction(process, step, state, after)
                     # A fault of the model's own may change the answers, as an outage of a store does.
-                    for timers in () if belongs_to_environment(rule) else self._runs.timers.values():
-                        self._run(after, Silence(timers))
+                    if not belongs_to_environment(rule):
+                        for timers in self._runs.timers.values():
+                            self._run(after, Silence(timers))
+                        if step not in self._stalled_after:
+                            self._stalled_after.add(step)
+                            self._stall_each_link(after)
                     self._suffer_faults(after, times - 1)
 
     def _note_reaction(self, process: Plain, step: Step, before: State, after: State) -> None:
@@ -256,7 +291,7 @@ class _Survey:
         self._counted |= {timer.timeout.rule.name for timer, times in expiries.items() if times > 1}
 
         # A number that only grows is a term, unless it does so more often than there are elections in such a run.
-        changes = Counter(name for one, other in pairwise(events) for name in self._changes(one.state, other.state))
+        changes = self._count_changes(events)
         growing = self._with_numbers(events[-1].state) - self._falling
         self._counts |= {name for name, times in changes.items() if times > 2 or name not in growing}
 

@@ -24,7 +24,6 @@ from conclave.semantics.interpreter.clocked_steps import ClockedSteps
 from conclave.semantics.interpreter.growth import growth_between, numbers_of, with_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.remembering import RememberingInterpreter
-from conclave.semantics.results.scope_text import belongs_to_environment
 
 _MAX_REACTIONS = 60
 """To one expiry. Five nodes that all answer each other need fewer, so more are a loop."""
@@ -95,7 +94,7 @@ class SilentRuns:
     def __init__(
         self,
         lifted: Model,
-        reactions: Sequence[Rule],
+        rules: Sequence[Rule],
         extensible: Collection[str],
         on_reaction: Callable[[Plain, Step, State, State], None],
     ) -> None:
@@ -107,7 +106,8 @@ class SilentRuns:
         self._on_reaction = on_reaction
 
         clock = timing_of(lifted)
-        self._reactions = reactions
+        self._reactions = [rule for rule in rules if rule.expiry is None]
+        names = {rule.name for rule in rules}
         self._has_leases = any(timer.variable not in clock.variables for timer in bound_timers(lifted))
         self.timers: dict[Plain, list[RuleTimer]] = {}
         """By process. Those of no process may belong to one or to several, so None has all, and each is its own."""
@@ -115,7 +115,7 @@ class SilentRuns:
         # Between events, links are empty and each timer seems to have waited, so that a restart shows.
         self.transient = {name: lifted.variables[name].first for name in (*clock.variables, *lifted.networks)}
         for timer in clock.timers.values():
-            if not belongs_to_environment(timer.timeout.rule):
+            if timer.timeout.rule.name in names:
                 self.timers.setdefault(timer.process and timer.process.value, []).append(timer)
                 if timer.process is None:
                     self.timers[timer] = [timer]
@@ -170,6 +170,10 @@ class SilentRuns:
         if isinstance(obstacle, OutOfRange) and obstacle.type.size_name in self._extensible:
             raise TypeTooSmall(obstacle.type.size_name)
         return self.model.dump() if obstacle is None else None
+
+    def choices(self, state: State, rule: Rule) -> Iterator[State]:
+        """Yield all successors by a rule, of which a run takes only the first."""
+        return filter(None, (self.take(state, step) for step in self.interpreter.steps(state, [rule])))
 
     def without_messages(self, state: State) -> State:
         return tuple(self.transient.get(name, value) for name, value in zip(self.model.variables, state, strict=True))

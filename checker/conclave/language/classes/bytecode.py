@@ -164,3 +164,11 @@ def declaration_dependencies(value: Any) -> set[str]:
     else:
         parts = ()
     return {name for part in parts for name in declaration_dependencies(part)}
+
+
+def branches_before(method: Any, name: str) -> bool:
+    """Return whether a jump may skip the first use of a name."""
+    instructions = list(dis.get_instructions(method))
+    use = next((one.offset for one in instructions if one.argval == name), 0)
+    earlier = (one for one in instructions if one.offset < use)
+    return any(one.opname.startswith("RETURN") or (one.opcode in dis.hasjrel and one.argval > use) for one in earlier)

@@ -1,0 +1,39 @@
+"""The standby counts missed probes after one choice of a rule only. Eight probes fit into a stall."""
+
+from conclave import Election, Map, Network, Param, Var, receive, rule, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    leads = Map(N, bool, initial=[True, False])
+    missed = Map(N, int)
+    net = Network(N, carries=None)
+    armed = Var(bool)
+    decided = Var(bool)
+
+    @rule(auto=bool)
+    def configure(self, auto):
+        when(not self.decided)
+        self.decided = True
+        self.armed = auto
+
+    @timeout(i=N, after=100)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def on(self, i, sender, message):
+        self.missed[i] = 0
+
+    @timeout(i=N, after=100)
+    def probe(self, i):
+        when(not self.leads[i])
+        when(self.armed)
+        self.missed[i] += 1
+        self.leads[i] = self.missed[i] >= 8
+
+    def is_leader(self, i):
+        return self.leads[i]
