@@ -80,10 +80,12 @@ def widening_numbers(model: Model, steps: Iterable[tuple[State, Step]], amount: 
 
 
 def _widening(model: Model, state: State, step: Step, amount: int) -> list[Named]:
+    conditions = bounds_of(model, state, step)
+
     def widens(group: Collection[Named]) -> bool:
         with raised(model, group, amount) as wide:
             wider = bounds_of(wide, embed_state(model, wide, state), step)
-        return any(map(gt, wider, bounds_of(model, state, step)))
+        return any(map(gt, wider, conditions))
 
     numbers = [one for one in named_values(model) if type(one.value) is int]
     alone = [number for number in numbers if widens([number])]

@@ -2,7 +2,7 @@
 
 The sum of all durations is enough if each timeout expires once. But a node may count missed heartbeats, in a number, a
 flag or a phase, or count the answers to its polls. So its timers are run alone (``silent_runs.py``) until nothing new
-happens: from each state in which a message or a fault has left it, and with all, none or only the leaders silent.
+happens: from sampled states after a message, a choice or a fault, and with all, none or only the leaders silent.
 Several processes may count together, so all timers are run, too, while a leader, a store or a link is silent.
 
 A number that merely grows, such as a term, is nothing new. Linear numbers tell it from a count: they show in which
@@ -106,6 +106,7 @@ class _Survey:
     def __init__(self, model: Model, rules: Sequence[Rule], extensible: Collection[str]) -> None:
         self._model = model
         self._runs = SilentRuns(model, rules, extensible, self._note_reaction)
+        self._all_timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
         self._everyone = {*parties(model), *self._runs.timers} - {None}
         nodes = model.Node if isinstance(model, Election) and type(model).is_leader is not Election.is_leader else ()
         self._leads: dict[Plain, Callable[[Any], Any]] = {node: partial(leads, i=node) for node in nodes}
@@ -172,7 +173,7 @@ class _Survey:
 
     def _stall_each_link(self, start: State) -> Event:
         """Run all timers until nothing new happens, and return that end. Stall each used link at its start and end."""
-        timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
+        timers = self._all_timers
         events, last_news = self._events_until_quiet(start, Silence(timers))
         steady = events[last_news].state
         handlers = {rule.name for rule in self._model.rules if rule.network}
@@ -191,7 +192,7 @@ class _Survey:
 
     def _note_periodic(self, event: Event) -> None:
         """Go on until the slowest timer has had its time, however many faster ones expire meanwhile."""
-        timers = [*dict.fromkeys(chain(*self._runs.timers.values()))]
+        timers = self._all_timers
         time_left = max((ticks for _, ticks in event.left), default=0)
         for count in range(_MAX_EVENTS):
             following = self._runs.after(event, Silence(timers))

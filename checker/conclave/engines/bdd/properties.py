@@ -96,9 +96,8 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
             raise Unsupported(f"the formula has more than {MAX_CASES} cases")
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
 
-    if timing_of(
-        system.model
-    ).has_timeouts:  # a starved timeout hides runs and states, so the proof has to rule that out, too
+    # A starved timeout hides runs and states, so the proof has to rule that out, too.
+    if timing_of(system.model).has_timeouts:
         starving = patterns_of(to_nnf(none_starves(system.model), positive=False)) or ()
         runs += [_bad_runs(pattern, formulas) for pattern in starving]
     return NegatedProperty(name, formulas.error, runs=tuple(runs))
