@@ -13,8 +13,6 @@ pytestmark = pytest.mark.soundness
 NO_PROOF = {VIOLATED, UNKNOWN}
 """For a property that is violated only after a bound has stopped time."""
 
-MISSED_BOUND = pytest.mark.xfail(strict=True, reason="a wrong 'holds'; see 'When time stops' in docs/timed-runs.md")
-
 VERDICTS = [
     ("annotated_bound", {"n": 2}, "uniqueness", NO_PROOF),
     ("counted_probes", {"pauses": 1}, "uniqueness", {VIOLATED}),
@@ -64,7 +62,7 @@ VERDICTS = [
     ("if_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 20}, "leader within", {VIOLATED}),
     ("tie_stuck", {"leader_within": 20}, "leader within", {VIOLATED}),
     ("one_way_choice", {}, "uniqueness", {VIOLATED}),
-    pytest.param("prompt_phases", {}, "uniqueness", NO_PROOF, marks=MISSED_BOUND),
+    ("prompt_phases", {}, "uniqueness", NO_PROOF),
 ]
 
 

@@ -28,7 +28,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.beyond import revision
-from conclave.checking.questions import asks_about_rivals, further_questions
+from conclave.checking.questions import asks_about_rivals, further_questions, has_default_stall
 from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
@@ -177,6 +177,12 @@ def _stopped_time(check: Check) -> Run:
     return withhold_if_time_stops(check.request, check.result, check.ask)
 
 
+def _short_stall(check: Check) -> Run:
+    from conclave.checking.timing.short_stall import withhold_if_stall_is_short
+
+    return withhold_if_stall_is_short(check.request, check.result, check.ask)
+
+
 def _limits_outages_with_ties(check: Check) -> bool:
     model = check.request.model
     return timing_of(model).leader_within is not None and bool(timing_of(model).random_timeouts(model.rules))
@@ -248,6 +254,8 @@ PLAN = (
     ),
     # Does a bound stop time before a timer has run out?
     Question("stopped time", lambda check: has_clock(check.request.model), _stopped_time),
+    # Does the default stall outlast what the nodes count in the states that were reached?
+    Question("length of a stall", lambda check: has_default_stall(check.request.model), _short_stall),
     # Does the limit on the time without a leader hold in the outages with a tie, too?
     Question("outages with ties", _limits_outages_with_ties, _tied_outages),
     # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?

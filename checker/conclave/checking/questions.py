@@ -44,12 +44,16 @@ class TimingQuestion:
         return self.engine == SIMULATE
 
 
-def with_default_stall(model: Model) -> Model:
-    """Return the model with a stall that outlasts counted timeouts. Binding knows only the durations."""
+def has_default_stall(model: Model) -> bool:
     timing = timing_of(model)
     if not timing.links or timing.too_long or model.parameters[LONGEST_STALL] != AUTOMATIC:
-        return model
-    if not model.parameters[SLOW_LINKS] and not timing.limits_pauses:
+        return False
+    return bool(model.parameters[SLOW_LINKS] or timing.limits_pauses)
+
+
+def with_default_stall(model: Model) -> Model:
+    """Return the model with a stall that outlasts counted timeouts. Binding knows only the durations."""
+    if not has_default_stall(model):
         return model
     from conclave.checking.timing.patience import patience_of
 

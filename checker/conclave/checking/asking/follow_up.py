@@ -40,9 +40,9 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
     )
 
 
-def ask_explorer(request: Request, model: Model, name: str, ask: Ask) -> Verdict:
-    """Search all compiled states for one property. A proof depends on the answer, so only the user's limits apply."""
-    question = replace(follow_up(request, model, [name]), budget=Budget(has_many_states=True))
+def ask_explorer(request: Request, model: Model, name: str, ask: Ask, max_states: int | None = None) -> Verdict:
+    """Search the compiled states for one property. A proof depends on the answer, so it gets all the time."""
+    question = replace(follow_up(request, model, [name], max_states), budget=Budget(has_many_states=True))
     try:
         with time_limit(request.deadline):
             return ask(question, EXPLORER).verdict(name)

@@ -105,9 +105,11 @@ class Findings:
         lifted = self._stepper.model
         revised = self._revised(found, bound)
         if names := rules_that_choose_collections(lifted, disabled):
-            doubt, since = f"{join_with_and(names)} may be disabled there", "0.9.0"
+            doubt = f"{join_with_and(names)} may be disabled there"
+            since = "0.9.0"
         elif is_in_doubt(lifted, self._verdict.property, walk, start):
-            doubt, since = "perhaps", "0.10.0"
+            doubt = "perhaps"
+            since = "0.10.0"
         else:
             return revised
         reason = (

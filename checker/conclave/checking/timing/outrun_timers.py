@@ -18,22 +18,21 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.checking.timing.own_steps import counts_of, own_steps
 from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.run_graph import evaluate_predicates
 from conclave.engines.search.exploration import Exploration
-from conclave.language.data.types import CounterType, FifoLeaf, IntType, MapType, Type
+from conclave.language.data.types import CounterType, EnumType, FifoLeaf, IntType, MapType, Type
 from conclave.language.election import Election
-from conclave.language.rules import RuleKind
 from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT, Timeout
 from conclave.language.timeouts.durations import Duration
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.compiler.typed_values import leaf_expr
-from conclave.semantics.results.scope_text import belongs_to_environment
-from conclave.semantics.transitions.expr import Expr, Op, cells_in
-from conclave.semantics.transitions.system import Instance, Predicate
+from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.system import Predicate
 from conclave.specs.election import elected
 
 
@@ -53,13 +52,17 @@ class TimerProgress:
         timers = self._timers()
         patience = patience_of(self._model) if self._timing.has_durations else Patience()
         counts = sorted(patience.counts)
-        flags = self._flags() if steps.keys() - self._timing.waits.keys() else []
-        groups = [*steps.values(), self._faults(), flags, *map(self._cells_of, counts), *timers.values()]
+        periods = dict(sorted(patience.periods, reverse=True))  # the shortest of each method
+        scalars = self._scalars() if steps.keys() - self._timing.waits.keys() else []
+        ordered = [name for name in scalars if isinstance(self._entry_type(name), IntType | EnumType)]
+        cells = map(self._cells_of, [*ordered, *counts])
+        groups = [*steps.values(), self._faults(), [*map(self._flag, scalars)], *cells, *timers.values()]
         values = self._evaluate(groups)
         masks = {step: next(values) > 0 for step in steps}
 
         situation = reduce(_numbered_pairs, next(values))
         at_each_flag = [_numbered_pairs(situation, row) for row in next(values)]
+        phases = [_numbered_pairs(situation, row) for _ in ordered for row in np.sort(next(values), axis=0)]
         at_each_count = {
             name: [_numbered_pairs(situation, row) for row in np.sort(next(values), axis=0)] for name in counts
         }
@@ -69,15 +72,17 @@ class TimerProgress:
             stages = [situation, *chain(*at_each_count.values())] if is_counted else [situation]
             ranked = np.sort(next(values), axis=0)
             for step, (is_cut, is_taken) in masks.items():
-                if step not in self._timing.waits:  # it has no period, so flags tell the first election apart
+                if step not in self._timing.waits:  # only flags and phases tell the first election apart
                     is_outrun = _sets_record([*stages, *at_each_flag], ranked, is_cut, is_taken)
+                    is_outrun |= any(_sets_record_in_phase(phase, ranked, is_cut, is_taken) for phase in phases)
                 elif step == timer and not is_counted and self._timing.has_one_duration(timer):
                     is_outrun = False  # the other nodes' timers have had as much time as the one that is cut off
                 elif step in patience.periodic:
                     is_outrun = _sets_record(stages, ranked, is_cut, is_taken)
-                    is_outrun |= self._is_slower(timer, duration, ranked[:, is_cut], self._timing.waits[step])
                 else:  # some roles and flags occur in the last term alone
                     is_outrun = _sets_record([situation, *numbers] if is_counted else stages, ranked, is_cut, ~is_cut)
+                if step in periods:
+                    is_outrun |= self._is_slower(timer, duration, ranked[:, is_cut], periods[step])
                 if is_outrun:
                     yield step, timer
 
@@ -122,40 +127,25 @@ class TimerProgress:
             timers[lease.variable, None].append(progress)
         if self._timing.leader_within is not None:
             timers[LEADER_WITHIN, None] = self._cells_of(LEADERLESS_TICKS)
-        for variable in () if self._timing.has_durations else self._counts():
+        for variable in () if self._timing.has_durations else sorted(counts_of(self._system)):  # no patience tells them
             initial = self._system.encode(next(self._model.initial_states()))
             for cell in self._system.places[variable][1]:
                 change = terms.sub(self._cell(cell), terms.int(initial[cell]))
                 timers[variable, None].append(terms.mul(change, change))  # a count may go up or down
         return timers
 
-    def _counts(self) -> list[str]:
-        """Return the numbers that steps both add to and reset. Without durations, there is no patience to tell them."""
-        stepped = set()
-        reset = set()
-        for step in self._system.instances:
-            for cell, new in step.own_updates.items() if self._is_own(step) else ():
-                variable = self._system.cells[cell].variable
-                for value in _cases(new):
-                    if value.is_const:
-                        reset.add(variable)
-                    elif value.op in (Op.ADD, Op.SUB) and cell in cells_in([value]):
-                        stepped.add(variable)
-        return sorted(stepped & reset)
+    def _scalars(self) -> list[str]:
+        """Return the algorithm's variables whose entries are single values, but no counters."""
+        types = {name: self._entry_type(name) for name in sorted(self._written - self._timing.variables.keys())}
+        return [name for name, typ in types.items() if typ.is_scalar and not isinstance(typ, CounterType)]
 
-    def _flags(self) -> list[Expr]:
-        """Return for each own variable without counters how many of its cells have left their first value."""
+    def _flag(self, variable: str) -> Expr:
+        """Return how many cells have left their first value. That is one for all, so that symmetric states agree."""
         terms = self._terms
         initial = self._system.encode(next(self._model.initial_states()))
-        flags = []
-        for variable in sorted(self._written - self._timing.variables.keys()):
-            typ = self._entry_type(variable)
-            if typ.is_scalar and not isinstance(typ, CounterType):
-                # One value for all cells, so that symmetric states agree.
-                first = min(initial[cell] for cell in self._system.places[variable][1])
-                are_set = (terms.truth(terms.sub(cell, terms.int(first))) for cell in self._cells_of(variable))
-                flags.append(reduce(terms.add, map(terms.number, are_set)))
-        return flags
+        first = min(initial[cell] for cell in self._system.places[variable][1])
+        are_set = (terms.truth(terms.sub(cell, terms.int(first))) for cell in self._cells_of(variable))
+        return reduce(terms.add, map(terms.number, are_set))
 
     def _entry_type(self, variable: str) -> Type:
         typ = self._model.variables[variable]
@@ -166,12 +156,8 @@ class TimerProgress:
     @cached_property
     def _written(self) -> set[str]:
         """The variables that the algorithm writes."""
-        steps = filter(self._is_own, self._system.instances)
+        steps = own_steps(self._system)
         return {self._system.cells[cell].variable for step in steps for cell in step.updates}
-
-    def _is_own(self, step: Instance) -> bool:
-        rule = self._system.rules[step.rule]
-        return rule.kind is not RuleKind.FAULT and not belongs_to_environment(rule)
 
     def _does_nothing(self, timeout: Timeout) -> bool:
         system = self._system
@@ -228,15 +214,6 @@ def _is_number(typ: Type) -> bool:
     return isinstance(typ, IntType | CounterType)
 
 
-def _cases(value: Expr) -> set[Expr]:
-    """Return what a conditional expression chooses from."""
-    pending = [value]
-    for part in pending:  # the list grows during the loop
-        branches = part.args[1:] if part.op is Op.ITE else part.args if part.op is Op.NARROW else ()
-        pending += [branch for branch in branches if branch not in pending]
-    return {*pending}
-
-
 def _numbered_pairs(first: NDArray[Any], second: NDArray[Any]) -> NDArray[Any]:
     """Give equal pairs the same small number."""
     pairs = first.astype(np.int64) * (int(second.max()) + 1) + second.astype(np.int64)
@@ -251,3 +228,8 @@ def _sets_record(stages: Iterable[NDArray[Any]], ranked: NDArray[Any], is_cut: B
         if (progress[is_cut] > record[stage[is_cut]]).any():
             return True
     return False
+
+
+def _sets_record_in_phase(phase: NDArray[Any], ranked: NDArray[Any], is_cut: BoolArray, is_taken: BoolArray) -> bool:
+    """A value with which the step is always cut off, such as the last term, stands for the bound and is no phase."""
+    return _sets_record([phase], ranked, is_cut & np.isin(phase, phase[is_taken]), is_taken)

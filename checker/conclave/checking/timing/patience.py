@@ -10,10 +10,10 @@ round a comparison will change its answer, however late that is, and the run jum
 """
 
 from collections import Counter
-from collections.abc import Callable, Collection, Hashable, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial
-from itertools import chain, islice, pairwise
+from itertools import chain, islice, pairwise, product
 from math import inf
 from typing import Any, NamedTuple
 
@@ -22,7 +22,7 @@ from conclave.checking.beyond.lifting import extensible_ranges, lift
 from conclave.checking.beyond.linear_numbers import Validity, linear
 from conclave.checking.beyond.stepper import TypeTooSmall
 from conclave.checking.timing.silent_runs import Event, Loop, Silence, SilentRuns, link_of
-from conclave.language.data.sizes import SIZES
+from conclave.language.data.sizes import SIZES, open_sizes
 from conclave.language.data.types import MapType, Plain
 from conclave.language.election import Election
 from conclave.language.model import Model, Rule, State
@@ -32,6 +32,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.clocked_steps import stalls_between
 from conclave.semantics.interpreter.growth import (
     map_numbers,
     numbers_in,
@@ -61,12 +62,14 @@ class Patience(NamedTuple):
     counts: the variables that count.
     counted: the timeouts whose expiries they count.
     periodic: the timeouts that go on expiring if nothing fails, as heartbeats do.
+    periods: these, and each method of a loop in which a number grows, with the ticks of one round.
     """
 
     time: int = 0
     counts: frozenset[str] = frozenset()
     counted: frozenset[str] = frozenset()
     periodic: frozenset[str] = frozenset()
+    periods: tuple[tuple[str, int], ...] = ()
 
 
 def patience_of(model: Model) -> Patience:
@@ -80,17 +83,36 @@ def _patience(cls: type[Model], parameters: tuple[tuple[str, Any], ...]) -> Pati
     if not may_interpret_first(plain):
         compile_model(plain, [])  # it refuses what Python must not run
 
+    return _without_bounds(plain, _Survey.patience)
+
+
+class Starts(NamedTuple):
+    """The states from which each process runs ``alone``, and all run ``together``. ``counts`` are reset somewhere."""
+
+    alone: Mapping[Plain, Sequence[State]]
+    together: Sequence[State]
+    counts: set[str]
+
+
+def patience_in(model: Model, starts: Starts) -> int:
+    """Return the time that counting adds in the runs from ``starts``."""
+    sizes = {size.name: value for size, value in open_sizes(model).items()}
+    plain = type(model)(**{**model.parameters, SIZES: sizes})
+    return _without_bounds(plain, lambda survey: survey.patience_in(starts)).time
+
+
+def _without_bounds(plain: Model, measure: Callable[["_Survey"], Patience]) -> Patience:
     ranges: dict[str, int] = {}
     while (lifted := lift(plain, ranges)) is not None:
         extensible = {name: size for name, size in extensible_ranges(lifted).items() if name not in ranges}
         try:
-            return _longest(lifted, extensible)
+            return _longest(lifted, extensible, measure)
         except TypeTooSmall as error:
             ranges[error.args[0]] = extensible[error.args[0]]
-    return _longest(plain, ())
+    return _longest(plain, (), measure)
 
 
-def _longest(model: Model, extensible: Collection[str]) -> Patience:
+def _longest(model: Model, extensible: Collection[str], measure: Callable[["_Survey"], Patience]) -> Patience:
     """A step for which time does not wait may be what counts, or may cut a count short. So try with and without it."""
     timing = timing_of(model)
     own = [rule for rule in model.rules if not belongs_to_environment(rule) and rule.kind is not RuleKind.FAULT]
@@ -98,8 +120,10 @@ def _longest(model: Model, extensible: Collection[str]) -> Patience:
     optional = plain + [name for name, timeout in timing.timeouts.items() if not timeout.has_deadline]
     omissions = [[], plain, optional, *([name] for name in optional)]
     choices = (tuple(rule for rule in own if rule.name not in omitted) for omitted in omissions)
-    surveys = (_Survey(model, rules, extensible) for rules in dict.fromkeys(choices))
-    return max((survey.patience() for survey in surveys), key=lambda patience: patience.time)
+    found = (measure(_Survey(model, rules, extensible)) for rules in dict.fromkeys(choices))
+    times, counts, counted, periodic, periods = zip(*found, strict=True)
+    union = frozenset[str]().union
+    return Patience(max(times), union(*counts), union(*counted), union(*periodic), tuple(chain(*periods)))
 
 
 class _Survey:
@@ -123,6 +147,7 @@ class _Survey:
         self._counts: set[str] = set()
         self._counted: set[str] = set()
         self._periodic: set[str] = set()
+        self._periods: set[tuple[str, int]] = set()
 
     def patience(self) -> Patience:
         starts = self._run_with_answers()
@@ -136,11 +161,41 @@ class _Survey:
         starts += chosen
         last_heard = [(process, state) for process, _, _, state in self._reactions.values()]
         for process, state in [*last_heard, *((process, state) for state in starts for process in self._runs.timers)]:
-            silence = Silence(self._runs.timers.get(process, ()), self._everyone - {process})
-            self._run(self._runs.without_messages(state), silence)
+            self._run_alone(process, state)
+        return self._result()
 
-        time = self._excess * timing_of(self._model).resolution
-        return Patience(time, frozenset(self._counts), frozenset(self._counted), frozenset(self._periodic))
+    def patience_in(self, starts: Starts) -> Patience:
+        self._falling |= starts.counts
+        for process in self._runs.timers:
+            for state in starts.alone.get(process, starts.alone.get(None, ())):
+                self._run_alone(process, state)
+
+        pauses = [*map(self._without, parties(self._model))] if timing_of(self._model).limits_pauses else []
+        for state in starts.together:
+            stalls = [Silence(self._all_timers, link=link) for link in self._stalled_links(state)]
+            for silence in stalls or pauses:
+                self._count_during(silence, self._runs.without_messages(state))
+        return self._result()
+
+    def _without(self, silent: Plain) -> Silence:
+        others = (timers for process, timers in self._runs.timers.items() if process != silent)
+        return Silence([*dict.fromkeys(chain(*others))], {silent})
+
+    def _result(self) -> Patience:
+        timing = timing_of(self._model)
+        periods = self._periods | {(name, timing.waits[name]) for name in self._periodic & timing.waits.keys()}
+        counts, counted, periodic = map(frozenset, (self._counts, self._counted, self._periodic))
+        return Patience(self._excess * timing.resolution, counts, counted, periodic, tuple(periods))
+
+    def _stalled_links(self, state: State) -> Iterator[tuple[Plain, ...]]:
+        values = dict(zip(self._model.variables, state, strict=True))
+        for source, target in product(parties(self._model), repeat=2):
+            if any(values[name][row][column] for name, (row, column) in stalls_between(self._model, (source, target))):
+                yield target, source
+
+    def _run_alone(self, process: Plain, state: State) -> None:
+        silence = Silence(self._runs.timers.get(process, ()), self._everyone - {process})
+        self._run(self._runs.without_messages(state), silence)
 
     def _run_with_answers(self) -> list[State]:
         """Return the initial states, and those in which such runs end."""
@@ -150,8 +205,7 @@ class _Survey:
             leaders = self._leaders(state)
             for silent in parties(self._model):
                 if silent in leaders or silent not in self._leads:
-                    others = (timers for process, timers in self._runs.timers.items() if process != silent)
-                    self._run(state, Silence([*dict.fromkeys(chain(*others))], {silent}))
+                    self._run(state, self._without(silent))
 
             for process, timers in self._runs.timers.items():
                 if leaders - {process}:
@@ -180,12 +234,15 @@ class _Survey:
         links = dict.fromkeys(link_of(step) for _, step, _, _ in self._reactions.values() if step.rule in handlers)
         for link in links:
             self._run(steady, Silence(timers, link=link))
-            early, last_news = self._events_until_quiet(start, Silence(timers, link=link))
-            early = early[: last_news + 1]
-            # A first election that merely takes another round is no count.
-            if any(times > 2 and name in self._falling for name, times in self._count_changes(early).items()):
-                self._note_excess(early)
+            self._count_during(Silence(timers, link=link), start)
         return events[-1]
+
+    def _count_during(self, silence: Silence, start: State) -> None:
+        events, last_news = self._events_until_quiet(start, silence)
+        events = events[: last_news + 1]
+        # An election that merely takes another round is no count.
+        if any(times > 2 and name in self._falling for name, times in self._count_changes(events).items()):
+            self._note_excess(events)
 
     def _count_changes(self, events: list[Event]) -> Counter[str]:
         return Counter(name for one, other in pairwise(events) for name in self._changes(one.state, other.state))
@@ -266,6 +323,7 @@ class _Survey:
 
             first = next((last_alike[key] for key in self._likenesses(event) if key in last_alike), None)
             loop = None if first is None else Loop(self._model, events[first:])
+            self._periods |= set() if loop is None else loop.periods
             if loop is None or loop.most_rounds < _MIN_JUMP:
                 continue
             rounds = min(self._rounds_alike(loop, silence), loop.most_rounds)

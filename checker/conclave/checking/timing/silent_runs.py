@@ -47,6 +47,7 @@ class Event(NamedTuple):
     timer: None at the start, and if only a ``Timer`` has gone down.
     left: the ticks until each running timer expires.
     links: those on which the expiry has sent.
+    reactions: their methods.
     """
 
     state: State
@@ -54,6 +55,7 @@ class Event(NamedTuple):
     timer: RuleTimer | None = None
     delay: int = 0
     links: tuple[Hashable, ...] = ()
+    reactions: frozenset[str] = frozenset()
 
     @property
     def running(self) -> tuple[RuleTimer, ...]:
@@ -73,6 +75,15 @@ class Loop:
         rounds = (ticks // self._period - 1 if before[timer] - ticks == self._period else 0 for timer, ticks in waits)
         self.most_rounds = min(rounds, default=inf)
         """Those that fit before a slower timer expires."""
+
+    @property
+    def periods(self) -> set[tuple[str, int]]:
+        """If a number grows, each method of the loop, with the ticks of a round."""
+        if self.events[0].state == self.events[-1].state:
+            return set()
+        reactions = (method for event in self.events[1:] for method in event.reactions)
+        expiries = (event.timer.timeout.rule.method for event in self.events[1:] if event.timer)
+        return {(method, self._period) for method in (*reactions, *expiries)}
 
     def state_after(self, rounds: Any) -> State:
         model = self._model
@@ -180,20 +191,24 @@ class SilentRuns:
 
     def _settled(self, event: Event, silence: Silence) -> Event:
         states = [event.state]
+        taken = set()
         while len(states) < _MAX_REACTIONS:
             reaction = next((found for found in self._react(states[-1], silence) if found[-1] not in states), None)
             if reaction is None:
                 break
             if not self._is_linear:
                 self._on_reaction(*reaction)
-            states.append(reaction[-1])
+            _, step, _, successor = reaction
+            states.append(successor)
+            taken.add(step.rule)
 
         reacted = self._clocked.moment(states[-1])
         going_on = {timer: ticks for timer, ticks in event.left if reacted.waited(timer)}
         now = self._clocked.moment(self.without_messages(states[-1]))
         running = filter(now.runs, silence.timers)
         left = tuple((timer, going_on.get(timer, now.duration(timer).longest)) for timer in running)
-        return event._replace(state=now.state, left=left)
+        methods = frozenset(rule.method for rule in self._reactions if rule.name in taken)
+        return event._replace(state=now.state, left=left, reactions=methods)
 
     def _react(self, state: State, silence: Silence) -> Iterator[tuple[Plain, Step, State, State]]:
         for rule in self._reactions:

@@ -153,6 +153,8 @@ class Verdict:
     """If time or memory ran out, the strongest answers with fewer nodes or faults."""
     outrun: tuple[tuple[str, str], ...] | None = None
     """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
+    needed_stall: int | None = None
+    """The ``longest_stall`` that a reachable count needs; 0 if the default is enough. None if nothing has looked."""
     excludes_ties: bool = False
     """Whether a proof of *leader within* is only about the outages without a tie."""
 

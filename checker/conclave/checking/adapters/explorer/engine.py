@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import Engine
+from conclave.checking.questions import has_default_stall
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
@@ -224,7 +225,8 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         result = replace(result, unreached=audit_search(exploration))
 
     outrun = _outrun_timers(exploration, result) if tabled is None else None
-    result = _noting_outrun(result, outrun)
+    stall = _needed_stall(exploration, result) if tabled is None else None
+    result = _noting_limits(result, outrun, stall)
 
     # The caller falls back on this result if the time ends during the analysis of the graph.
     if exploration.is_complete:
@@ -240,7 +242,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
 
         get_chances = _probability_query(request) if chances else None
-        result = _noting_outrun(analyze_graph(exploration, result, bounds, get_chances), outrun)
+        result = _noting_limits(analyze_graph(exploration, result, bounds, get_chances), outrun, stall)
 
     if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
         result = _with_starvation(exploration, result)
@@ -259,8 +261,17 @@ def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, st
     return tuple(TimerProgress(exploration).outrun())
 
 
-def _noting_outrun(result: Run, outrun: tuple[tuple[str, str], ...] | None) -> Run:
-    return replace(result, verdicts=tuple(replace(verdict, outrun=outrun) for verdict in result.verdicts))
+def _needed_stall(exploration: Exploration, result: Run) -> int | None:
+    is_sample = exploration.request.max_states is not None and not result.lacked_resources and not result.interrupted
+    if not has_default_stall(exploration.model) or not (exploration.is_complete or is_sample):
+        return None
+    from conclave.checking.timing.situations import needed_stall
+
+    return needed_stall(exploration)
+
+
+def _noting_limits(result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: int | None) -> Run:
+    return replace(result, verdicts=tuple(replace(v, outrun=outrun, needed_stall=stall) for v in result.verdicts))
 
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:

@@ -1,0 +1,67 @@
+"""A standby that takes over only in a special state gets no ✓ for uniqueness, however that state is reached."""
+
+import re
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.laws.test_cases import case
+
+pytestmark = pytest.mark.soundness
+
+STANDBY = """
+from conclave import Election, Map, Network, Param, Var, receive, rule, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    leads = Map(N, bool, initial=[True, False])
+    stage = Var(int)
+    missed = Var(int)
+    net = Network(N, carries=bool)
+
+    @timeout(i=N, after=100)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, True)
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        if self.missed == 2:  # only if two probes come between two heartbeats, by a race
+            self.stage = min(self.stage + 1, {races})
+        self.missed = 0
+
+    @timeout(i=N, after=100)
+    def probe(self, i):
+        when(i == 1 and not self.leads[i])
+        self.missed = min(self.missed + 1, {misses} if self.stage == {races} else 2)
+        self.leads[i] = self.missed == {misses}
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_count_that_begins_after_some_races_gets_no_proof(seed: int) -> None:
+    random = Random(seed)
+    source = STANDBY.format(races=random.randint(2, 5), misses=random.randint(9, 14))
+    faults = [{}, {"pauses": 1, "slow_links": 0}][seed % 2]
+    question = Question(source).given(**faults).about("uniqueness")
+    assert answer(question.given(longest_stall=1600)).verdicts["uniqueness"] == VIOLATED
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_bound_in_a_prompt_rule_gets_no_proof_whichever_values_mark_the_phases(seed: int) -> None:
+    values = Random(seed).sample(range(7), 3)
+    source = case("prompt_phases").source.replace("epoch[i] > 2", "epoch[i] == 3")
+    source = re.sub(r"(epoch\[i\] ==? |initial=)(\d)", lambda found: f"{found[1]}{values[int(found[2]) - 1]}", source)
+    question = Question(source).about("uniqueness")
+    wide = Question(source.replace("spread=2)", "spread=24)")).about("uniqueness")
+    assert answer(wide).verdicts["uniqueness"] == VIOLATED
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
