@@ -62,6 +62,16 @@ VERDICTS = [
     ("if_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 20}, "leader within", {VIOLATED}),
     ("tie_stuck", {"leader_within": 20}, "leader within", {VIOLATED}),
     ("one_way_choice", {}, "uniqueness", {VIOLATED}),
+    ("approved_failover", {}, "uniqueness", {VIOLATED}),
+    ("join_set", {}, "uniqueness", {VIOLATED}),
+    ("leaky_count", {}, "uniqueness", {VIOLATED}),
+    ("stale_ack", {}, "uniqueness", {VIOLATED}),
+    ("two_windows", {}, "uniqueness", {VIOLATED}),
+    ("witness_retries", {}, "uniqueness", {VIOLATED}),
+    ("timer_no_reset", {"partitions": 1}, "uniqueness", NO_PROOF),
+    ("timer_set", {"partitions": 1}, "uniqueness", NO_PROOF),
+    ("timer_stamps", {"partitions": 1}, "uniqueness", NO_PROOF),
+    ("adaptive_timeout", {}, "uniqueness", {HOLDS}),
     ("prompt_phases", {}, "uniqueness", NO_PROOF),
 ]
 

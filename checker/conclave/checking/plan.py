@@ -43,7 +43,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, Stop, withheld
 
 
 @dataclass
@@ -177,10 +177,18 @@ def _stopped_time(check: Check) -> Run:
     return withhold_if_time_stops(check.request, check.result, check.ask)
 
 
-def _short_stall(check: Check) -> Run:
-    from conclave.checking.timing.short_stall import withhold_if_stall_is_short
+def _longer_stalls(check: Check) -> Run:
+    from conclave.checking.timing.longer_stalls import rests_on_stall, with_longer_stall
 
-    return withhold_if_stall_is_short(check.request, check.result, check.ask)
+    result = check.result
+    try:
+        while (model := with_longer_stall(check.request, result, check.ask)) is not None:
+            check.request = replace(check.request, model=model, on_verdict=None)
+            result = _as_given(check)
+    except GaveUp as problem:
+        stop = Stop(problem.cause, f"no violation with the default stall, but {problem}; give longest_stall=", "0.10.0")
+        return withheld(result, stop, rests_on_stall)
+    return result
 
 
 def _limits_outages_with_ties(check: Check) -> bool:
@@ -246,6 +254,8 @@ def _may_weaken(check: Check) -> bool:
 PLAN = (
     # Do the properties hold in the model as it is bound?
     Question("as given", lambda _: True, _as_given),
+    # Does the default stall outlast what the nodes count in the states that were reached?
+    Question("length of a stall", lambda check: has_default_stall(check.request.model), _longer_stalls),
     # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
     Question("second opinion", lambda check: check.engine != EXPLORER, _second_opinion),
     # Does a property that holds up to the horizon fail behind it?
@@ -254,8 +264,6 @@ PLAN = (
     ),
     # Does a bound stop time before a timer has run out?
     Question("stopped time", lambda check: has_clock(check.request.model), _stopped_time),
-    # Does the default stall outlast what the nodes count in the states that were reached?
-    Question("length of a stall", lambda check: has_default_stall(check.request.model), _short_stall),
     # Does the limit on the time without a leader hold in the outages with a tie, too?
     Question("outages with ties", _limits_outages_with_ties, _tied_outages),
     # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?

@@ -58,7 +58,11 @@ def with_default_stall(model: Model) -> Model:
     from conclave.checking.timing.patience import patience_of
 
     time = patience_of(model).time
-    return model if time == size_overrides(model).get(PATIENCE, 0) else resized(model, {PATIENCE: time})
+    return model if time <= size_overrides(model).get(PATIENCE, 0) else resized(model, {PATIENCE: time})
+
+
+def with_more_patience(model: Model, time: int) -> Model:
+    return resized(model, {PATIENCE: size_overrides(model).get(PATIENCE, 0) + time})
 
 
 def first_question(model: Model) -> Model:

@@ -18,6 +18,7 @@ STOP = Stop(Cause.TIME, "out of time", since="0.9.0")
 OF_THE_STOP = {"outcome", "cause", "reason", "unknown_since", "was_violated"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds", "outrun"}
+OF_THE_WORK |= {"stall_test"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}

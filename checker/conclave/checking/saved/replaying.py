@@ -20,7 +20,7 @@ from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
-from conclave.checking.questions import further_questions, with_default_stall
+from conclave.checking.questions import further_questions, has_default_stall, with_default_stall, with_more_patience
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample
@@ -29,6 +29,7 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.sizes import INFINITE_SIZE, Overflow, resized
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
@@ -60,6 +61,10 @@ def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Rep
     """Raise ``UsageError`` if the model does not have the property."""
     model = with_default_stall(model)
     first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
+    if first.verdict is None and first.followed.obstacle and has_default_stall(model):
+        patient = with_more_patience(model, len(saved.steps) * timing_of(model).resolution)
+        if (second := call_on_large_stack(lambda: _replay(patient, saved, is_bounded))).verdict is not None:
+            return second
     further = further_questions(model, is_bounded)
     if first.verdict is not None or not first.followed.obstacle or not further:
         return first

@@ -18,12 +18,12 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.checking.timing.own_steps import counts_of, own_steps
+from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps
 from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.run_graph import evaluate_predicates
 from conclave.engines.search.exploration import Exploration
-from conclave.language.data.types import CounterType, EnumType, FifoLeaf, IntType, MapType, Type
+from conclave.language.data.types import CounterType, EnumType, FifoLeaf, IntType, Type
 from conclave.language.election import Election
 from conclave.language.timeouts.clock import LEADERLESS_TICKS, SLOW_LINKS_LEFT, Timeout
 from conclave.language.timeouts.durations import Duration
@@ -47,26 +47,33 @@ class TimerProgress:
         self._timing = timing_of(exploration.model)
 
     def outrun(self) -> Iterator[tuple[str, str]]:
-        """Yield each step that is cut off, with each timer that its bound outruns."""
+        """Yield each step that is cut off, with each timer that its bound outruns.
+
+        Without durations, nothing tells how long the nodes count. So a bound that a leader uses up in the ordinary
+        course ends each fault too early. It comes with "" for a timer.
+        """
         steps = self._cut_and_taken()
         timers = self._timers()
         patience = patience_of(self._model) if self._timing.has_durations else Patience()
         counts = sorted(patience.counts)
         periods = dict(sorted(patience.periods, reverse=True))  # the shortest of each method
         scalars = self._scalars() if steps.keys() - self._timing.waits.keys() else []
-        ordered = [name for name in scalars if isinstance(self._entry_type(name), IntType | EnumType)]
+        ordered = [name for name in scalars if isinstance(entry_type(self._model, name), IntType | EnumType)]
         cells = map(self._cells_of, [*ordered, *counts])
         groups = [*steps.values(), self._faults(), [*map(self._flag, scalars)], *cells, *timers.values()]
         values = self._evaluate(groups)
         masks = {step: next(values) > 0 for step in steps}
 
-        situation = reduce(_numbered_pairs, next(values))
+        *faults, is_leaderless = next(values)
+        situation = reduce(_numbered_pairs, faults, is_leaderless)
         at_each_flag = [_numbered_pairs(situation, row) for row in next(values)]
         phases = [_numbered_pairs(situation, row) for _ in ordered for row in np.sort(next(values), axis=0)]
         at_each_count = {
             name: [_numbered_pairs(situation, row) for row in np.sort(next(values), axis=0)] for name in counts
         }
-        numbers = [stage for name in counts if _is_number(self._entry_type(name)) for stage in at_each_count[name]]
+        numbers = [
+            stage for name in counts if _is_number(entry_type(self._model, name)) for stage in at_each_count[name]
+        ]
         for timer, duration in timers:
             is_counted = timer in patience.counted or timer in self._model.variables
             stages = [situation, *chain(*at_each_count.values())] if is_counted else [situation]
@@ -85,6 +92,17 @@ class TimerProgress:
                     is_outrun |= self._is_slower(timer, duration, ranked[:, is_cut], periods[step])
                 if is_outrun:
                     yield step, timer
+
+        is_faultless = np.all([row == row[0] for row in faults], axis=0)
+        if self._has_leaders and not self._timing.has_durations and not is_faultless.all():
+            for step, (is_cut, _) in masks.items():
+                is_used_up = is_cut & is_faultless
+                if is_used_up.any() and not is_leaderless[is_used_up].any():
+                    yield step, ""
+
+    @property
+    def _has_leaders(self) -> bool:
+        return isinstance(self._model, Election) and type(self._model).is_leader is not Election.is_leader
 
     def _is_slower(self, timer: str, duration: Duration | None, progress: NDArray[Any], period: int) -> bool:
         if timer not in self._timing.waits:
@@ -136,7 +154,7 @@ class TimerProgress:
 
     def _scalars(self) -> list[str]:
         """Return the algorithm's variables whose entries are single values, but no counters."""
-        types = {name: self._entry_type(name) for name in sorted(self._written - self._timing.variables.keys())}
+        types = {name: entry_type(self._model, name) for name in sorted(self._written - self._timing.variables.keys())}
         return [name for name, typ in types.items() if typ.is_scalar and not isinstance(typ, CounterType)]
 
     def _flag(self, variable: str) -> Expr:
@@ -146,12 +164,6 @@ class TimerProgress:
         first = min(initial[cell] for cell in self._system.places[variable][1])
         are_set = (terms.truth(terms.sub(cell, terms.int(first))) for cell in self._cells_of(variable))
         return reduce(terms.add, map(terms.number, are_set))
-
-    def _entry_type(self, variable: str) -> Type:
-        typ = self._model.variables[variable]
-        while isinstance(typ, MapType):
-            typ = typ.element_type
-        return typ
 
     @cached_property
     def _written(self) -> set[str]:
@@ -167,7 +179,7 @@ class TimerProgress:
         return written <= {timeout.waited, timeout.kept, timeout.recent, LEADERLESS_TICKS} and not may_fail
 
     def _faults(self) -> list[Expr]:
-        """Return what tells situations apart: the stalls, all that only the environment writes, and if a node leads."""
+        """Return what tells situations apart: stalls, all that only the environment writes, and if no node leads."""
         system = self._system
         terms = self._terms
         of_time = {*self._timing.variables, *(lease.variable for lease in bound_timers(self._model))}
@@ -175,9 +187,8 @@ class TimerProgress:
         faults = [reduce(terms.add, self._cells_of(name), terms.int(0)) for name in names]
         stalls = (left for links in self._timing.links.values() for left in self._cells_of(links.stall))
         faults.append(terms.or_(*map(terms.truth, stalls)))
-        if isinstance(self._model, Election) and type(self._model).is_leader is not Election.is_leader:
-            faults.append(system.compile_predicate("elected", elected).value)
-        return [terms.int(0), *(fault for fault in faults if not fault.is_const)]
+        is_elected = system.compile_predicate("elected", elected).value if self._has_leaders else terms.false
+        return [terms.int(0), *(fault for fault in faults if not fault.is_const), terms.not_(is_elected)]
 
     def _cells_of(self, variable: str) -> list[Expr]:
         return [*map(self._cell, self._system.places[variable][1])]

@@ -3,7 +3,8 @@
 from collections import defaultdict
 from collections.abc import Iterator
 
-from conclave.language.data.types import Plain
+from conclave.language.data.types import MapType, Plain, Type
+from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.transitions.expr import Expr, Op, cells_in
@@ -42,6 +43,13 @@ def counts_of(system: TransitionSystem) -> set[str]:
                 elif value.op in (Op.ADD, Op.SUB, Op.MUL, Op.MOD) and cell in cells_in([value]):
                     stepped.add(variable)
     return (stepped & reset) - system.model.networks.keys()
+
+
+def entry_type(model: Model, variable: str) -> Type:
+    typ = model.variables[variable]
+    while isinstance(typ, MapType):
+        typ = typ.element_type
+    return typ
 
 
 def _cases(value: Expr) -> set[Expr]:

@@ -6,39 +6,48 @@ If the model counts in a number, all processes also run together, while a link s
 Of many situations, enough are taken to cover each pair of values.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations_with_replacement
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.checking.timing.own_steps import counts_of, read_in_silence
+from conclave.checking.knowledge.owners import holds_nodes
+from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps, read_in_silence
 from conclave.checking.timing.patience import Starts, patience_in
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.handover import level_blocks
 from conclave.language.data.sizes import size_overrides
-from conclave.language.model import State
-from conclave.language.timeouts.clock import PATIENCE
+from conclave.language.data.types import BoolType, CounterType, EnumType, OptionalType, SetType, Type
+from conclave.language.model import Model, State
+from conclave.language.timeouts.clock import PATIENCE, SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
+from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.native.layout import BitField
+from conclave.semantics.results.verdict import StallTest
+from conclave.semantics.transitions.system import TransitionSystem
 
 _FEW_SITUATIONS = 100
 """Each takes some milliseconds. Three Raft nodes have thousands."""
 
+_TERM_SPREAD = 4
+"""Counters that stay so close are left to the test for stopped time."""
+
 Words = NDArray[np.uint64]
 
 
-def needed_stall(exploration: Exploration) -> int:
-    """Return the ``longest_stall`` that outlasts each count, or 0 if the default does."""
+def examine_stall(exploration: Exploration) -> StallTest:
     model = exploration.model
     system = exploration.system
     timing = timing_of(model)
     transient = {*timing.variables, *model.networks, *(lease.variable for lease in bound_timers(model))}
     lasting = {cell for cell in system.variable_cells if system.cells[cell].variable not in transient}
     stalls = {cell for links in timing.links.values() for cell in system.places[links.stall][1]}
-    whole = _View(exploration, lasting, stalls.intersection(system.variable_cells))
+    written = lasting.intersection(cell for step in own_steps(system) for cell in step.updates)
+    budget = {cell for cell in system.variable_cells if system.cells[cell].variable == SLOW_LINKS_LEFT}
+    whole = _View(exploration, lasting | budget, stalls.intersection(system.variable_cells))
     states = whole.distinct(np.concatenate([*map(whole.distinct, _blocks(exploration))]))
 
     views = {process: _View(exploration, read & lasting) for process, read in read_in_silence(system).items()}
@@ -46,7 +55,43 @@ def needed_stall(exploration: Exploration) -> int:
     counts = counts_of(system) - transient
     together = whole.examples(states) if counts else []
     missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
-    return timing.longest_stall * timing.resolution + missing if missing > 0 else 0
+    memory = [cell for cell in written if not holds_nodes(model, system.cells[cell].variable)]
+    bits = sum(mask.bit_count() for mask in exploration.native.layout.masks(memory))
+    extremes = _count_extremes(exploration, states, written, faults=lasting - written | budget)
+    return StallTest(max(missing, 0), len(states), extremes, may_count=bits > len(parties(model)))
+
+
+def _count_extremes(exploration: Exploration, states: Words, written: set[int], faults: set[int]) -> int:
+    """Count the values that numbers take only after faults, once for each combination of faults."""
+    layout = exploration.native.layout
+    mask = np.array(layout.masks(faults), np.uint64)
+    initial = next(_blocks(exploration))[0]
+    is_faultless = (states & mask == initial & mask).all(axis=1)
+    suffered = np.unique(states & mask, axis=0, return_inverse=True)[1].ravel()
+    count = 0
+    for cells in _numbers(exploration.system):
+        fields = [field for cell in written.intersection(cells) for field in layout.places[cell].fields]
+        values = np.array([_values(states, field) for field in fields]).reshape(len(fields), len(states))
+        for value in np.setdiff1d(values, values[:, is_faultless]):
+            count += np.unique(suffered[(values == value).any(axis=0)]).size
+    return count
+
+
+def _numbers(system: TransitionSystem) -> Iterator[Sequence[int]]:
+    """Yield the cells that may count far, grouped by their meaning. A flag, a role, a node and a term may not."""
+    model = system.model
+    for name, (_, cells) in system.places.items():
+        width = len(entry_type(model, name).leaves)
+        held = _held_type(model, name)
+        is_term = isinstance(held, CounterType) and held.spread <= _TERM_SPREAD
+        is_flag = isinstance(held, BoolType | EnumType) and len(cells) <= len(parties(model)) ** 2
+        if not (is_term or is_flag or holds_nodes(model, name)):
+            yield from (cells[k::width] for k in range(width))
+
+
+def _held_type(model: Model, variable: str) -> Type:
+    typ = entry_type(model, variable)
+    return typ.element_type if isinstance(typ, OptionalType | SetType) else typ
 
 
 def _blocks(exploration: Exploration) -> Iterator[Words]:

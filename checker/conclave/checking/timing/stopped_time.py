@@ -84,6 +84,9 @@ def _stop(request: Request, proof: Verdict) -> Stop | None:
             return None
         problem = f"time stops when a bound cuts off {step}, before the timer {timer} has run out"
         remedy = f"widen the bound ({describe_bounds(proof.limits)}) until that fits"
+        if not timer:
+            problem = f"time stops when a bound cuts off {step}, which limits how long a fault can last"
+            remedy = "let no number grow with each heartbeat"
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", since="0.10.0")
 
 

@@ -61,7 +61,7 @@ def _map_initializer(declared: Any, elements: list[str]) -> str | None:
         default = str(element.low)
     elif isinstance(element, domains._EnumClass):
         default = f"{element.of.__name__}.{next(iter(element.of)).name}"
-    elif isinstance(element, domains._OptionalOf):
+    elif isinstance(element, domains.OptionalOf):
         default = "None"
     else:
         return None

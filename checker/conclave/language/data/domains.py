@@ -176,12 +176,12 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
         return as_domain(next((part for part in expanded if isinstance(part, Domain)), parts[0]))
     if origin is Literal:
         strings = StringLiteral(tuple(part for part in parts if part is not None))
-        return _OptionalOf(strings) if None in parts else strings
+        return OptionalOf(strings) if None in parts else strings
     if origin in (Union, UnionType):
         parts = _union_members(annotation)
         members = [part for part in parts if part is not type(None)]
         domain = as_domain(members[0]) if len(members) == 1 else Variants(members)
-        return _OptionalOf(domain) if len(members) < len(parts) else domain
+        return OptionalOf(domain) if len(members) < len(parts) else domain
     if origin in (set, frozenset):
         return Set(parts[0])
     if origin is list or (origin is tuple and parts[1:] == (...,)):
@@ -330,10 +330,10 @@ class Range(Domain[int]):
         return types.IntType(low, high - 1)
 
 
-class _OptionalOf(Domain[Any]):
+class OptionalOf(Domain[Any]):
     def __init__(self, of: Any) -> None:
         self.of = as_domain(of)
-        if isinstance(self.of, _OptionalOf):
+        if isinstance(self.of, OptionalOf):
             raise mistake_here("Optional(Optional(...)) has two kinds of None", "use an Enum or a Record")
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
@@ -342,7 +342,7 @@ class _OptionalOf(Domain[Any]):
 
 def Optional(of: TypeSpec[T]) -> Domain[T | None]:
     """None, or a value of the type ``of``."""
-    return cast("Domain[T | None]", _OptionalOf(of))
+    return cast("Domain[T | None]", OptionalOf(of))
 
 
 class Record(Domain["Record"]):
@@ -447,8 +447,8 @@ class Variants(Record):
             # An absent node or counter must not be mistaken for node 0 or the value 0.
             is_shared = all(k in places for places in self.field_indices)
             is_class_name = k == 0
-            if not is_class_name and not is_shared and not isinstance(domain, _Bool | _OptionalOf):
-                self.fields[name] = _OptionalOf(domain)
+            if not is_class_name and not is_shared and not isinstance(domain, _Bool | OptionalOf):
+                self.fields[name] = OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         fields = self._resolve_fields(known, model)

@@ -84,6 +84,21 @@ class Stop(NamedTuple):
     since: str = ""
 
 
+class StallTest(NamedTuple):
+    """What the states of a search say about the default stall.
+
+    missing: the time by which a count outlasts it.
+    situations: how many states there are, apart from their times and messages.
+    extremes: how many values the numbers take only after faults.
+    may_count: whether the algorithm keeps more than names of nodes, and one flag for each node.
+    """
+
+    missing: int
+    situations: int
+    extremes: int
+    may_count: bool
+
+
 @dataclass(frozen=True, repr=False)
 class Verdict:
     """The result of one engine for one property of one configuration.
@@ -153,8 +168,8 @@ class Verdict:
     """If time or memory ran out, the strongest answers with fewer nodes or faults."""
     outrun: tuple[tuple[str, str], ...] | None = None
     """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
-    needed_stall: int | None = None
-    """The ``longest_stall`` that a reachable count needs; 0 if the default is enough. None if nothing has looked."""
+    stall_test: StallTest | None = None
+    """None if nothing has looked."""
     excludes_ties: bool = False
     """Whether a proof of *leader within* is only about the outages without a tie."""
 

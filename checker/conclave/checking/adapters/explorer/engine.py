@@ -29,7 +29,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, StallTest
 
 if TYPE_CHECKING:
     from conclave.engines.liveness.run_graph import RunGraph
@@ -225,7 +225,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         result = replace(result, unreached=audit_search(exploration))
 
     outrun = _outrun_timers(exploration, result) if tabled is None else None
-    stall = _needed_stall(exploration, result) if tabled is None else None
+    stall = _stall_test(exploration, result) if tabled is None else None
     result = _noting_limits(result, outrun, stall)
 
     # The caller falls back on this result if the time ends during the analysis of the graph.
@@ -261,17 +261,17 @@ def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, st
     return tuple(TimerProgress(exploration).outrun())
 
 
-def _needed_stall(exploration: Exploration, result: Run) -> int | None:
+def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
     is_sample = exploration.request.max_states is not None and not result.lacked_resources and not result.interrupted
     if not has_default_stall(exploration.model) or not (exploration.is_complete or is_sample):
         return None
-    from conclave.checking.timing.situations import needed_stall
+    from conclave.checking.timing.situations import examine_stall
 
-    return needed_stall(exploration)
+    return examine_stall(exploration)
 
 
-def _noting_limits(result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: int | None) -> Run:
-    return replace(result, verdicts=tuple(replace(v, outrun=outrun, needed_stall=stall) for v in result.verdicts))
+def _noting_limits(result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: StallTest | None) -> Run:
+    return replace(result, verdicts=tuple(replace(v, outrun=outrun, stall_test=stall) for v in result.verdicts))
 
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:

@@ -60,7 +60,7 @@ def kind_of(ctx: Evaluator, declared: Domain[Any]) -> Any:
     if type(declared) is domains.StringLiteral:
         return finite_kind(*declared.strings)
 
-    if type(declared) is domains._OptionalOf:
+    if type(declared) is domains.OptionalOf:
         bare = kind_of(ctx, declared.of)
         if isinstance(bare, RecordKind):
             return bare.optional
