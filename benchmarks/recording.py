@@ -151,7 +151,7 @@ def record(request: Request) -> dict[str, Recording]:
 
 def main() -> None:
     """Add the questions that the file lacks. Delete a line, or the file, to record it again."""
-    gc.set_threshold(250_000, 20, 20)  # as the command does
+    gc.set_threshold(2_000_000, 20, 20)  # as the command does
     load_kernels()
     for question in QUESTIONS:
         if question not in dict(load()):

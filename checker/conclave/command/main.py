@@ -133,7 +133,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], None]) -> int:
     try:
         os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start needless threads
-        gc.set_threshold(250_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
+        gc.set_threshold(2_000_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
         args = _parse(arguments)
         if args is None:
             return EXIT_USAGE

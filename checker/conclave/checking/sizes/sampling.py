@@ -40,6 +40,8 @@ _BRIEF_RUN_LENGTH = 20
 """The explorer samples briefly, since an overflow costs it only a compilation, and ``bdd`` its slowest encoding."""
 _TIMED_RUN_LENGTH = 150
 """Enough for an election among five nodes and ten heartbeats with their replies."""
+_MAX_BACKLOG = 32
+"""Enough for an election timeout of twenty heartbeats."""
 _MAX_SIZE = 16
 """A size that needs more may well grow forever, which the search for sizes has to find out."""
 
@@ -76,7 +78,7 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
             link.append(now)
             # A fault adds a request for votes at least. Without room for it, ``raft-timed`` is searched twice.
             waiting = 1 + sum(now - sent <= stall for sent in link)
-            backlog[message.network] = max(backlog.get(message.network, 0), min(waiting, _MAX_SIZE))
+            backlog[message.network] = max(backlog.get(message.network, 0), min(waiting, _MAX_BACKLOG))
     return backlog
 
 

@@ -9,6 +9,7 @@ component: the SCC of each state; negative if no run reaches the state before a 
 from __future__ import annotations
 
 from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_machine import prefetch
 
 
 @inline
@@ -95,6 +96,14 @@ def longest_in_order(
     order: topological for the labels whose gain is not negative. The others must never be the best.
     """
     for k in range(count):
+        if k + 24 < count:  # three stages, since each address depends on what the stage ahead has fetched
+            prefetch(int(offsets) + 8 * order[count - 25 - k])
+            edges = 4 * offsets[order[count - 13 - k]]
+            prefetch(int(targets) + edges)
+            prefetch(int(labels) + edges)
+            soon = order[count - 5 - k]
+            for ahead in range(offsets[soon], offsets[soon + 1]):
+                prefetch(int(best) + 4 * targets[ahead])
         state = order[count - 1 - k]
         if goal[state] == 0:
             most = 0

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.engines.search.memory.allocation import DENSE_FROM, HUGE_PAGE, reserve, reserve_words
+from conclave.engines.search.memory.allocation import DENSE_FROM, HUGE_PAGE, release, reserve, reserve_words
 from conclave.engines.search.memory.checks import FirstViolations
 from conclave.engines.search.memory.sleep_sets import MAX_SKIP_BYTES
 from conclave.semantics.native.kernels import structs
@@ -154,6 +154,12 @@ class EdgeLog:
     def is_complete(self) -> bool:
         """Whether every transition so far has been logged."""
         return all(shard.fields.log_capacity for shard in self._shards)
+
+    def release(self, shard: int, states: int) -> None:
+        """Free the transitions of a shard's first states. Freeing a part of a huge page would split it."""
+        log, ends = self._arrays[shard]
+        per_page = HUGE_PAGE // log.itemsize
+        release(log, 0, int(ends[states - 1]) // per_page * per_page)
 
     def close(self) -> None:
         """Stop logging and free the memory. No kernel may be running."""

@@ -94,6 +94,9 @@ def build_graph(
     else:
         states = int(numbering.starts[levels + 1].sum())
     link = _linker(search)
+    consumed = search.log if levels is None else None
+    if consumed is not None:
+        search.log = None  # it is freed on the way, so after an interrupt the states are expanded again
 
     offsets = np.zeros(states + 1, np.int64)
     targets = np.empty(transitions, np.uint32)
@@ -108,13 +111,15 @@ def build_graph(
             targets[total:end] = edges.targets
             labels[total:end] = edges.labels
             total = end
+            if consumed is not None and consumed.is_complete and chunk.end:
+                consumed.release(chunk.shard, chunk.end)
         if report is not None:
             report(chunks[-1].first + chunks[-1].end - chunks[-1].begin, total)
 
     if levels is not None:  # the states of the next level are known, but their transitions are not
         offsets[int(numbering.starts[levels].sum()) + 1 :] = total
-    else:
-        search.drop_log()
+    if consumed is not None:
+        consumed.close()
     return StateGraph(offsets, targets[:total], labels[:total], np.arange(search.initial_states, dtype=np.int64))
 
 
