@@ -10,12 +10,13 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Cause
+from conclave.checking.adapters.auto import counted_first
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
-from conclave.checking.beyond import compiled_runs, counted_first, look
+from conclave.checking.beyond import compiled_runs, look
+from conclave.checking.further import more_early_timeouts
 from conclave.checking.run_engine import dispatch, run_engine
-from conclave.checking.timing import more_early_timeouts
 from conclave.command.main import main
 from conclave.language.params import UNLIMITED
 from conclave.semantics.compiler.compile import Compiler

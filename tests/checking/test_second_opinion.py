@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from conclave import Election, Range, Var, check, rule, within
-from conclave.checking.second_opinion import with_second_opinion
+from conclave.checking.further.second_opinion import with_second_opinion
 from conclave.semantics.requests.request import Request
 
 

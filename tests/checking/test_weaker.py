@@ -6,9 +6,9 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking import weaker
+from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.further import weaker
 from conclave.checking.run_engine import dispatch, run_engine
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.as_json import verdict_as_dict
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -10,7 +10,7 @@ A search that turns out to be expensive may be abandoned for another way to the 
 
 * if compiling takes long, for the interpreter (``adapters/explorer/tiers.py``);
 * with durations, for a search that skips ignored messages (``adapters/explorer/dropping.py``);
-* with durations and a bound, for the copy with counters (``beyond/counted_first.py``).
+* with durations and a bound, for the copy with counters (``adapters/auto/counted_first.py``).
 
 The modules of a question are imported when it is needed, since most checks need only the first.
 """
@@ -27,13 +27,13 @@ from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
+from conclave.checking.asking.unknown import all_unknown, stop_with_remedy, with_skipped_properties
 from conclave.checking.beyond import revision
+from conclave.checking.further.second_opinion import with_second_opinion
+from conclave.checking.further.weaker import WEAKER, WeakerQuestions
 from conclave.checking.questions import asks_about_rivals, further_questions, has_default_stall
-from conclave.checking.second_opinion import with_second_opinion
 from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
-from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy, with_skipped_properties
-from conclave.checking.weaker import WEAKER, WeakerQuestions
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -172,13 +172,13 @@ def _start_walks_with_counters(check: Check, of_states: Run) -> None:
 
 
 def _stopped_time(check: Check) -> Run:
-    from conclave.checking.timing.stopped_time import withhold_if_time_stops
+    from conclave.checking.further.stopped_time import withhold_if_time_stops
 
     return withhold_if_time_stops(check.request, check.result, check.ask)
 
 
 def _longer_stalls(check: Check) -> Run:
-    from conclave.checking.timing.longer_stalls import rests_on_stall, with_longer_stall
+    from conclave.checking.further.longer_stalls import rests_on_stall, with_longer_stall
 
     result = check.result
     try:
@@ -197,7 +197,7 @@ def _limits_outages_with_ties(check: Check) -> bool:
 
 
 def _tied_outages(check: Check) -> Run:
-    from conclave.checking.timing.tied_outages import with_tied_outages
+    from conclave.checking.further.tied_outages import with_tied_outages
 
     return with_tied_outages(check.request, check.result, check.ask)
 
@@ -207,22 +207,22 @@ def _has_timeouts(check: Check) -> bool:
 
 
 def _more_early_timeouts(check: Check) -> Run:
-    from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
+    from conclave.checking.further.more_early_timeouts import check_more_early_timeouts
 
     result, check.early_timeouts = check_more_early_timeouts(check.request, check.result, check.ask, check.background)
     return result
 
 
 def _start_any_timing(check: Check, of_states: Run) -> None:
-    from conclave.checking.timing.more_early_timeouts import start_any_timing
+    from conclave.checking.further.more_early_timeouts import start_any_timing
 
     start_any_timing(check.request, of_states, check.ask, check.background)
 
 
 def _starved_timeouts(check: Check) -> Run:
     """This is the last question on timeouts, so it also names the timing that the verdicts assume."""
+    from conclave.checking.further.starvation import withhold_if_starved, without_starving_loops
     from conclave.checking.timing.assumptions import name_timing
-    from conclave.checking.timing.starvation import withhold_if_starved, without_starving_loops
 
     result = without_starving_loops(check.result)
     result = withhold_if_starved(check.request, result, check.early_timeouts, check.ask)
@@ -230,13 +230,13 @@ def _starved_timeouts(check: Check) -> Run:
 
 
 def _competing_candidates(check: Check) -> Run:
-    from conclave.checking.timing.rivals import check_with_rivals
+    from conclave.checking.further.rivals import check_with_rivals
 
     return check_with_rivals(check.request, check.result, check.ask, check.background)
 
 
 def _start_rivals(check: Check) -> None:
-    from conclave.checking.timing.rivals import start_rivals
+    from conclave.checking.further.rivals import start_rivals
 
     start_rivals(check.request, check.ask, check.background)
 

@@ -14,13 +14,13 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
+from conclave.checking.further.shared_counterexamples import share_counterexamples
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.knowledge.assumptions import watching_compiler, with_knowledge
 from conclave.checking.plan import follow_plan
 from conclave.checking.questions import asks_about_rivals, with_default_stall
-from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -61,7 +61,7 @@ def with_rivals(request: Request, result: Run) -> Run:
     """Let candidates compete, for a command that has the explorer stand in for the default engine."""
     if not asks_about_rivals(request):
         return result
-    from conclave.checking.timing.rivals import check_with_rivals
+    from conclave.checking.further.rivals import check_with_rivals
 
     return call_on_large_stack(partial(check_with_rivals, request, result, dispatch, Background()))
 

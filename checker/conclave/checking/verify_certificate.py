@@ -17,18 +17,18 @@ from conclave.base.is_file import is_file
 from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.run_engine import dispatch
-from conclave.checking.timing.assumptions import timing_assumptions
-from conclave.checking.timing.starvation import (
+from conclave.checking.asking.unknown import starved
+from conclave.checking.further.starvation import (
     NONE_STARVES,
     is_unfinished,
     search_starvation,
     shows_starvation,
 )
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import dispatch
+from conclave.checking.timing.assumptions import timing_assumptions
 from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
-from conclave.checking.verdicts.unknown import starved
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
 from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
 from conclave.engines.every_n.prover import InvariantProver

@@ -81,8 +81,8 @@ def check(
     from conclave.base.deadline import Deadline
     from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.run_engine import run_engine
+    from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.checking.sizes.sizing import suggest_sizes
-    from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.semantics.native.kernels.load_kernels import load_kernels

@@ -32,8 +32,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.questions import first_question
     from conclave.checking.run_engine import run_engine, with_rivals
+    from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.checking.sizes.sizing import fit_sizes
-    from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.command.reports.live.server import serve
     from conclave.command.reports.live.session import ExplorerSession
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of

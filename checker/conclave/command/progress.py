@@ -110,7 +110,7 @@ class _TerminalDisplay(ProgressDisplay):
 
     def _print_violations(self) -> None:
         """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
-        from conclave.checking.verdicts.simplification import simplify_traces
+        from conclave.checking.shrinking.simplification import simplify_traces
         from conclave.command.show import violations_text
 
         for verdict in self._pending:

@@ -28,7 +28,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.saved.replaying import replay_saved
     from conclave.checking.saved.saved_run import read_saved_run
-    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.command.as_json import verdict_as_dict
     from conclave.command.show import violations_text
     from conclave.command.show_verdicts import mark

@@ -221,7 +221,7 @@ def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
 
 def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
-    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.command.reports.output import output_formats
     from conclave.command.show import counterexamples
 

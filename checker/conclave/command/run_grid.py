@@ -11,7 +11,7 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.loading.find_model import violated_by_mistake
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.progress import ProgressCounter, load_kernels

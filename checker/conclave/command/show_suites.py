@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
 from conclave.checking.saved.saved_run import has_counterexample
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import run_as_dict, verdict_as_dict
 from conclave.command.show import violations_text
 from conclave.command.show_verdicts import mark, warning_text

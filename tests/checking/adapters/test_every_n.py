@@ -10,7 +10,7 @@ import pytest
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.show_verdicts import verdicts_text
 from conclave.models.bully import Bully
 from conclave.models.raft_members import RaftMembers

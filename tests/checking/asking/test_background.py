@@ -13,8 +13,8 @@ from conclave.base.deadline import Deadline
 from conclave.checking.asking import background
 from conclave.checking.asking.log import recording
 from conclave.checking.beyond import compiled_runs, look, revision
+from conclave.checking.further import rivals
 from conclave.checking.run_engine import run_engine
-from conclave.checking.timing import rivals
 from conclave.models.raft import Raft
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run

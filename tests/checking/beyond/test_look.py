@@ -6,10 +6,10 @@ from runpy import run_path
 import pytest
 
 from conclave.base.deadline import OutOfTime
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.beyond import look
 from conclave.checking.run_engine import run_engine
-from conclave.checking.serialization import from_bytes, to_bytes
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.main import main
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

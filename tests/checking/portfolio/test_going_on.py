@@ -11,8 +11,8 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto import portfolio, stopping
 from conclave.checking.adapters.auto.account import with_next_step
 from conclave.checking.adapters.auto.race import Race
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop

@@ -14,8 +14,8 @@ from conclave.checking.adapters.auto import portfolio as auto
 from conclave.checking.adapters.auto import stopping, worker
 from conclave.checking.adapters.auto.race import Race
 from conclave.checking.adapters.explorer import graph_analysis
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.as_json import run_as_dict
 from conclave.command.main import main
 from conclave.models.randomized import Randomized

@@ -12,7 +12,7 @@ from conclave import Actor, Bool, Election, Map, Network, Range, Var, check, fau
 from conclave.checking.advice.advise import advise
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

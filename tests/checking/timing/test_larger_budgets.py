@@ -24,7 +24,7 @@ from conclave import (
     when,
 )
 from conclave.base.deadline import Cause
-from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget

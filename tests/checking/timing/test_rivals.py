@@ -5,7 +5,7 @@ import re
 import pytest
 
 from conclave import Param, check, explore
-from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.command.main import main
 from conclave.models.raft import Raft
 

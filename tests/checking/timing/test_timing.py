@@ -25,7 +25,7 @@ from conclave import (
 )
 from conclave.base.deadline import Cause
 from conclave.checking import run_engine
-from conclave.checking.verdicts.unknown import all_unknown
+from conclave.checking.asking.unknown import all_unknown
 from conclave.errors import ModelMistake, UsageError
 from conclave.language.timeouts.budget import budget_of
 from conclave.semantics.results.limits import LimitKind
@@ -98,7 +98,7 @@ def test_the_bound_is_named_if_any_timing_is_out_of_reach():
 
 
 def test_runs_beyond_the_covered_bound_are_sampled(monkeypatch):
-    monkeypatch.setattr("conclave.checking.timing.more_early_timeouts._MAX_STATES", 4)
+    monkeypatch.setattr("conclave.checking.further.more_early_timeouts._MAX_STATES", 4)
     assert "uniqueness" in check(Impatient, patience=5, floods=True).violated
 
 

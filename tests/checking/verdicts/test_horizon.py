@@ -26,7 +26,7 @@ from conclave import (
     within,
 )
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.errors import ModelMistake
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

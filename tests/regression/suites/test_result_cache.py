@@ -15,8 +15,8 @@ import pytest
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.checking import run_engine
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.loading import dependencies
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.regression.suites import result_cache as earlier
 from conclave.regression.suites.check_suites import SuiteOptions

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from conclave import Actor, Param, check
-from conclave.checking.verdicts.unknown import all_unknown, out_of_time
+from conclave.checking.asking.unknown import all_unknown, out_of_time
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.semantics.requests.progress import Progress
 from conclave.systems.actors import checking as actors

@@ -10,7 +10,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import Disabled
 from conclave.checking.advice.claims import PROGRESS
 from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.shrinking.changes import Change
 from conclave.language.data.counters import counter_types
 from conclave.language.diagnostics.source_positions import (
     SHIPPED_DIRS,
@@ -40,7 +40,7 @@ def _with_spread(spread: int) -> Suggestion:
         return _with_spread(2 * spread) if verdict.cause is Cause.HORIZON and spread < _MAX_SPREAD else None
 
     text = f"to let the counters move further apart, write Counter(spread={spread})"
-    return Suggestion(text, Variant(spread=spread), f"spread={spread}", retry=wider)
+    return Suggestion(text, Change(spread=spread), f"spread={spread}", retry=wider)
 
 
 def declare_bound(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

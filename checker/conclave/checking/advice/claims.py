@@ -12,7 +12,7 @@ from conclave.checking.advice.views import (
     most_lasting_leaders,
     view,
 )
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.shrinking.changes import Change
 from conclave.engines.counterexamples.confirm import rules_owed_by_strong_fairness
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
@@ -49,7 +49,7 @@ def ignore_bad_luck(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sug
 
     omitted = set(unclaimed_properties(cls)) - result.violated.keys()
     arguments = [f'"{name}"' for name in MAY_BE_ALMOST_SURE if name not in omitted]
-    change = Variant(definition=f"claims = with_probability_1({', '.join(arguments)})")
+    change = Change(definition=f"claims = with_probability_1({', '.join(arguments)})")
     if isinstance(cls.claims, AllBut | tuple | list) and cls.claims != AllBut(()):
         arguments.append("besides=<the present claims>")
     luck = f"a loop in which {join_with_and(rules)} always has the same outcomes, such as ties, has probability 0"
@@ -96,7 +96,7 @@ def _with_strong_fairness(strong: tuple[str, ...], trace: Trace | None) -> Sugge
         remedy = f"for a timeout, write @timeout in place of its guard on the network. Otherwise, {remedy}"
     return Suggestion(
         f"weak fairness lets the loop starve a step; {remedy}",
-        Variant(strong=names),
+        Change(strong=names),
         price=Price.ASSUMPTION,
         retry=lambda found: _with_strong_fairness(names, found.trace),
     )
@@ -113,7 +113,7 @@ def need_majority(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugge
         problem += ". With two nodes, one crash is enough for that, so check n=3 too"
     definition = "def can_elect(self): return self.majority_is_up()"
     text = f"{problem}. If the algorithm needs one, write {definition}; that stops checking progress without it"
-    yield Suggestion(text, Variant(definition=definition), price=Price.WEAKER_PROPERTY)
+    yield Suggestion(text, Change(definition=definition), price=Price.WEAKER_PROPERTY)
 
 
 def lead_silently(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -130,7 +130,7 @@ def lead_silently(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugge
             "no node follows another one in this run: leader_of(i) is only i or None. If leaders do not announce "
             "themselves, let announces() return False; that stops checking that the other nodes learn of the leader"
         )
-        yield Suggestion(text, Variant(definition="def announces(self): return False"), price=Price.WEAKER_PROPERTY)
+        yield Suggestion(text, Change(definition="def announces(self): return False"), price=Price.WEAKER_PROPERTY)
 
 
 def take_turns(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -142,7 +142,7 @@ def take_turns(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggesti
             "if leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True; that "
             "stops checking that one leader stays"
         )
-        yield Suggestion(text, Variant(definition="def takes_turns(self): return True"), price=Price.WEAKER_PROPERTY)
+        yield Suggestion(text, Change(definition="def takes_turns(self): return True"), price=Price.WEAKER_PROPERTY)
 
 
 def disclaim_recovery(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import IntEnum
 
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.shrinking.changes import Change
 from conclave.semantics.results.verdict import Verdict
 
 
@@ -31,7 +31,7 @@ class Suggestion:
     """
 
     text: str
-    change: Variant | None = None
+    change: Change | None = None
     label: str = "that"
     price: Price = Price.NOTHING
     is_guess: bool = False

@@ -7,7 +7,7 @@ from typing import Any
 
 from conclave.checking.advice.suggestion import Price, Suggestion
 from conclave.checking.advice.views import leaders_in
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.shrinking.changes import Change
 from conclave.language.data.types import CounterType, IntType, MapType, RecordType, Type
 from conclave.language.election import Election
 from conclave.language.model import State
@@ -45,7 +45,7 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
         f"the leaders differ in {place} ({' and '.join(map(str, values))}). If leaders of different terms may coexist, "
         f"write {definition}; uniqueness then accepts this run, so something else has to stop the older leader"
     )
-    yield Suggestion(text, Variant(definition=definition), price=Price.WEAKER_PROPERTY)
+    yield Suggestion(text, Change(definition=definition), price=Price.WEAKER_PROPERTY)
 
 
 def _moving_under_leaders(trace: Trace) -> set[str]:

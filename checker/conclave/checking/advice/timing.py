@@ -22,8 +22,8 @@ from conclave.checking.advice.views import (
     most_lasting_leaders,
     view,
 )
+from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.fault_counts import count_faults
-from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.races import TimedRun
 from conclave.checking.timing.unordered import find_overtaking, is_heartbeat, is_users
 from conclave.checking.timing.urgency import has_clock
@@ -56,9 +56,9 @@ def _loop(trace: Trace) -> Sequence[TraceStep]:
     return () if trace.loop_start is None or random_rules_in_loop(trace) else trace.steps[trace.loop_start :]
 
 
-def _redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Variant:
+def _redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Change:
     marks = ((name, replace(mark_value(type(model), name), **fields)) for name, fields in changes.items())
-    return Variant(marks=tuple(marks))
+    return Change(marks=tuple(marks))
 
 
 def _without_duration(model: Model) -> list[str]:
@@ -238,7 +238,7 @@ def end_early_timeouts(result: Run, verdict: Verdict, trace: Trace) -> Iterator[
     timeouts = {rule.name for rule in declared_timeouts(trace.model)}
     if any(step.rule.name in timeouts for step in _loop(trace)):
         text = "with early_timeouts=any, timeouts expire early forever; early_timeouts=unlimited assumes that they stop"
-        yield Suggestion(text, Variant(((EARLY_TIMEOUTS, UNLIMITED),)), price=Price.ASSUMPTION)
+        yield Suggestion(text, Change(((EARLY_TIMEOUTS, UNLIMITED),)), price=Price.ASSUMPTION)
 
 
 def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
@@ -254,7 +254,7 @@ def assume_synchrony(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Su
     traces = (found.trace for found in result.violated.values() if found.trace is not None)
     if any(count_faults(other)[budget] and other.loop_start is not None for other in traces):
         text += ", and hides a run that never recovers from them"
-    yield Suggestion(text, Variant(((budget, 0),)), f"{budget}=0", Price.ASSUMPTION)
+    yield Suggestion(text, Change(((budget, 0),)), f"{budget}=0", Price.ASSUMPTION)
 
 
 def assume_urgency(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

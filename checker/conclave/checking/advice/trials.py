@@ -18,8 +18,8 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.advice.suggestion import Price, Suggestion
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
+from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to
-from conclave.checking.shrinking.variants import Variant
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.requests.request import Request
@@ -90,16 +90,16 @@ class Trial:
         model = self.request.model
         traces = [verdict.trace for verdict in self.failed if verdict.trace is not None]
         others = tuple(item for trace in traces for item in _differences(model, trace.model).items())
-        return Variant(others).bind(model) if others else model
+        return Change(others).bind(model) if others else model
 
-    def _fewer_faults(self, changed: Model) -> Variant:
+    def _fewer_faults(self, changed: Model) -> Change:
         counts = Counter[str]()
         for verdict in self.failed:
             assert verdict.trace is not None
             trace = verdict.trace
             counts |= count_faults(trace)
         budgets = limited_to(counts, trace, self.failed[0].property).budgets
-        return Variant(tuple((name, count) for name, count in budgets if changed.parameters[name]))
+        return Change(tuple((name, count) for name, count in budgets if changed.parameters[name]))
 
     def _check(self, model: Model) -> list[Verdict]:
         names = [verdict.property for verdict in self.failed]

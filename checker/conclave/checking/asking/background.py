@@ -64,7 +64,7 @@ class Process:
 
     def __init__(self, entry: Entry, work: Callable[[], Iterator[object]], model: Model) -> None:
         from conclave.base.worker import Worker
-        from conclave.checking.serialization import to_bytes
+        from conclave.checking.asking.serialization import to_bytes
 
         def serve(channel: Channel) -> None:
             with recording() as entries, reusing_systems():
@@ -84,7 +84,7 @@ class Process:
 
     def collect(self) -> None:
         """Add to ``values`` what has arrived."""
-        from conclave.checking.serialization import from_bytes
+        from conclave.checking.asking.serialization import from_bytes
 
         with suppress(GaveUp, ConclaveError):  # the work is then repeated here, and meets the same exception
             for entries, data in self.worker.messages():

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, time_limit
 from conclave.base.errors import ModelMistake
-from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
+from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget

@@ -4,9 +4,9 @@ from contextlib import suppress
 
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import ViolationSearch
-from conclave.checking.beyond.stepper import LOOK_UP, Stepper
 from conclave.checking.beyond.wider_bounds import IsSpurious
-from conclave.checking.shrinking.deletion import Candidate
+from conclave.checking.lifted.deletion import Candidate
+from conclave.checking.lifted.stepper import LOOK_UP, Stepper
 from conclave.engines.counterexamples.confirm import Observer, bad_prefix_length
 from conclave.engines.liveness.ltl.lasso_check import Position
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of

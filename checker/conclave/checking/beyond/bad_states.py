@@ -5,9 +5,9 @@ from contextlib import suppress
 
 from conclave.base.errors import ModelFault
 from conclave.base.shrinking import shrink_by_windows
-from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk, failing_step
 from conclave.checking.beyond.wider_bounds import IsSpurious
-from conclave.checking.shrinking.deletion import Candidate, Shrinker
+from conclave.checking.lifted.deletion import Candidate, Shrinker
+from conclave.checking.lifted.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk, failing_step
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.semantics.results.refutation import is_in_scope
 from conclave.semantics.traces.step_properties import EveryStep

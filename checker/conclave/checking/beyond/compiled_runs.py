@@ -10,8 +10,8 @@ from random import Random
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.background import Job, key_of
 from conclave.checking.asking.log import logged
-from conclave.checking.beyond.lifting import lift_by
-from conclave.checking.beyond.stepper import OutOfWork
+from conclave.checking.lifted.lifting import lift_by
+from conclave.checking.lifted.stepper import OutOfWork
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind

@@ -13,10 +13,10 @@ from conclave.base.errors import ModelMistake
 from conclave.base.version import version_key
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking, call_engine
-from conclave.checking.beyond.lifting import extensible_ranges, lift
-from conclave.checking.beyond.number_flow import Flow, countable_flows
+from conclave.checking.asking.unknown import ran_out_of_memory
+from conclave.checking.lifted.lifting import extensible_ranges, lift
+from conclave.checking.lifted.number_flow import Flow, countable_flows
 from conclave.checking.sizes.sizing import check_with_sizing
-from conclave.checking.verdicts.unknown import ran_out_of_memory
 from conclave.language.data.domains import Integer
 from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, UNBOUNDED, range_size_name
 from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized

@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.choices import rules_that_choose_collections
-from conclave.checking.beyond.lifting import first_passed_bound
 from conclave.checking.beyond.loops import Loop
-from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
 from conclave.checking.beyond.wider_bounds import LATE_ROUND, is_in_doubt, judge, required_disabled, steps_that_refute
+from conclave.checking.lifted.choices import rules_that_choose_collections
+from conclave.checking.lifted.lifting import first_passed_bound
+from conclave.checking.lifted.stepper import OutOfWork, Stepper, Walk
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.growth import growing_variables, shape_of

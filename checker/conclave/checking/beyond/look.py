@@ -26,13 +26,13 @@ from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
 from conclave.checking.beyond.chance import without_unsupported_chances
 from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
-from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
 from conclave.checking.beyond.loops import LoopSearch
-from conclave.checking.beyond.named_numbers import Named, raised
 from conclave.checking.beyond.sample import WALKS, Sample, WalkReport, walks_key
-from conclave.checking.beyond.schedules import Scheduler
-from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.checking.beyond.wider_bounds import is_spurious, numbers_of_bounds
+from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
+from conclave.checking.lifted.named_numbers import Named, raised
+from conclave.checking.lifted.schedules import Scheduler
+from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import is_ctl

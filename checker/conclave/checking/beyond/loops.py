@@ -13,11 +13,11 @@ from dataclasses import dataclass, replace
 from random import Random
 
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.induction import Repetition, is_fair, prove_repetition
-from conclave.checking.beyond.schedules import Scheduler
-from conclave.checking.beyond.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk
 from conclave.checking.beyond.wider_bounds import IsSpurious
-from conclave.checking.shrinking.deletion import Candidate, Shrinker
+from conclave.checking.lifted.deletion import Candidate, Shrinker
+from conclave.checking.lifted.induction import Repetition, is_fair, prove_repetition
+from conclave.checking.lifted.schedules import Scheduler
+from conclave.checking.lifted.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate

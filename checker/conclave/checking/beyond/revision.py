@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.checking.asking.background import Background, Job
 from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
+from conclave.checking.asking.unknown import remedy_for, with_memory_note
 from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
-from conclave.checking.verdicts.unknown import remedy_for, with_memory_note
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR

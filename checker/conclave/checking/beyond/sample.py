@@ -34,6 +34,6 @@ class WalkReport(NamedTuple):
 
 def walks_key(model: Model, sample: Sample) -> Key:
     """Walks that began before the search had found the sizes count only if they were taken in the same lifted model."""
-    from conclave.checking.beyond.lifting import lift
+    from conclave.checking.lifted.lifting import lift
 
     return key_of(WALKS, lift(model, sample.ranges) or model, sample.names, sample.is_brief)

@@ -13,12 +13,12 @@ from itertools import takewhile
 from math import inf
 
 from conclave.base.errors import ConclaveError, ModelFault
-from conclave.checking.beyond.choices import chooses_numbers, runs_out_of_choices
-from conclave.checking.beyond.enumerations import Enumerations
-from conclave.checking.beyond.lifting import passes_bound
-from conclave.checking.beyond.named_numbers import Named, named_values, raised, widening_numbers
 from conclave.checking.beyond.sample import WALKS
-from conclave.checking.beyond.stepper import Stepper, Walk, Work, failing_step
+from conclave.checking.lifted.choices import chooses_numbers, runs_out_of_choices
+from conclave.checking.lifted.enumerations import Enumerations
+from conclave.checking.lifted.lifting import passes_bound
+from conclave.checking.lifted.named_numbers import Named, named_values, raised, widening_numbers
+from conclave.checking.lifted.stepper import Stepper, Walk, Work, failing_step
 from conclave.checking.verdicts import temporal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.referenced_names import names_in_user_code

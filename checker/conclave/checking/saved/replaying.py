@@ -17,9 +17,9 @@ from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.findings import Findings
-from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.beyond.loops import LoopSearch
-from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
+from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
+from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.checking.questions import further_questions, has_default_stall, with_default_stall, with_more_patience
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge

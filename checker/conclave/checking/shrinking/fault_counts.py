@@ -5,8 +5,8 @@ from collections import Counter
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.shrinking.fault_kinds import kind_of
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.asking.fault_kinds import kind_of
+from conclave.checking.shrinking.changes import Change
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.semantics.requests.property_selection import select_properties
@@ -39,7 +39,7 @@ def lower_counts(trace: Trace) -> list[Counter[str]]:
     return lowered
 
 
-def limited_to(counts: Counter[str], trace: Trace, name: str) -> Variant:
+def limited_to(counts: Counter[str], trace: Trace, name: str) -> Change:
     """Return the variant of a run's model that has at most these faults, and the property ``name``."""
     model = trace.model
     faults = [(rule, kind_of(model, rule)) for rule in model.rules if rule.kind is RuleKind.FAULT]
@@ -53,11 +53,11 @@ def limited_to(counts: Counter[str], trace: Trace, name: str) -> Variant:
         elif not counts[kind]:
             removed.append(rule.name)
 
-    variant = Variant(tuple(budgets.items()), tuple(removed))
+    variant = Change(tuple(budgets.items()), tuple(removed))
     with suppress(ConclaveError):
         if name in select_properties(variant.bind(model), [name]).names:
             return variant
 
     # A budget may not be 0, or the property is then left out.
     removed += [rule.name for rule, kind in faults if budgets.get(kind) == 0]
-    return Variant(tuple((kind, count) for kind, count in budgets.items() if count), tuple(removed))
+    return Change(tuple((kind, count) for kind, count in budgets.items() if count), tuple(removed))

@@ -12,18 +12,18 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.numerals import plural
+from conclave.checking.asking.fault_kinds import kind_of
 from conclave.checking.beyond.bad_states import BadStateSearch
-from conclave.checking.beyond.stepper import OutOfWork, Stepper, Work
+from conclave.checking.lifted.deletion import Candidate, Shrinker
+from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
-from conclave.checking.shrinking.deletion import Candidate, Shrinker
+from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
-from conclave.checking.shrinking.fault_kinds import kind_of
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
-from conclave.checking.shrinking.variants import Variant
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -75,7 +75,7 @@ def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, D
 def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, str]:
     """Return the best counterexample, and a remark if the property holds with fewer faults."""
     trace = _trace_of(verdict)
-    holding: list[tuple[Variant, Verdict]] = []
+    holding: list[tuple[Change, Verdict]] = []
     lowered = lower_counts(trace)
     for counts in (*lowered, Counter[str]()):  # The search without faults may fit if the others do not.
         if len(holding) == len(lowered):

@@ -1,9 +1,9 @@
 """Says how many faults of timing a violation needs."""
 
 from conclave.base.numerals import plural
+from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
-from conclave.checking.shrinking.variants import Variant
 from conclave.checking.timing.unordered import describe_earliness
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -29,7 +29,7 @@ def _describe_need(trace: Trace, name: str, search: VariantSearch, budget: str) 
     if not 0 < needed <= len(trace):  # those of a loop have no number
         return ""
 
-    fewer = search.verdict(Variant(((budget, needed - 1),)), name)
+    fewer = search.verdict(Change(((budget, needed - 1),)), name)
     if fewer is None or fewer.outcome is not Outcome.HOLDS:
         return ""
     faults = plural(needed, "slow link" if budget == SLOW_LINKS else "early timeout")

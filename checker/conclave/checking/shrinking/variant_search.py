@@ -7,7 +7,7 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import dispatch
-from conclave.checking.shrinking.variants import Variant
+from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
@@ -37,9 +37,9 @@ class VariantSearch:
         self._names = names
         self._is_compiled = Traits.of(model).has_compiled_steps
         self._is_large = False
-        self._results: dict[tuple[Variant, str], Sequence[Verdict]] = {}
+        self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
 
-    def verdict(self, variant: Variant, name: str, is_smallest: bool = False) -> Verdict | None:
+    def verdict(self, variant: Change, name: str, is_smallest: bool = False) -> Verdict | None:
         """Return the verdict on a property of a variant; None if the limits or the model allow no search.
 
         Once a variant has had too many states, the others probably do too, and get only random runs. The one that
@@ -52,14 +52,14 @@ class VariantSearch:
             self._is_large = True
         return self._ask(variant, SIMULATE, name) if self._is_compiled else None
 
-    def _ask(self, variant: Variant, engine: str, name: str) -> Verdict | None:
+    def _ask(self, variant: Change, engine: str, name: str) -> Verdict | None:
         key = variant, engine
         has_time = self.deadline.remaining != 0 and not self.deadline.is_interrupted
         if key not in self._results and len(self._results) < _MAX_SEARCHES and has_time:
             self._results[key] = self._search(variant, engine)
         return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
 
-    def _search(self, variant: Variant, engine: str) -> Sequence[Verdict]:
+    def _search(self, variant: Change, engine: str) -> Sequence[Verdict]:
         with suppress(ConclaveError, GaveUp), interruptible(self.deadline):  # a model need not accept the variant
             request = Request(
                 variant.bind(self.model),

@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
-from conclave.checking.beyond.number_flow import countable_flows
+from conclave.checking.asking.unknown import SMALLER
+from conclave.checking.lifted.number_flow import countable_flows
 from conclave.checking.sizes.own_limits import is_limited
 from conclave.checking.timing.without_durations import declared_timeouts
-from conclave.checking.verdicts.unknown import SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE
 from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type

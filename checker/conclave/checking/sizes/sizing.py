@@ -15,9 +15,9 @@ from math import perm
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
+from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, with_room_for_nodes, with_sampled_sizes
-from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.sizes import (
     INFINITE_SIZE,

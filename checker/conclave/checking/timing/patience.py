@@ -18,9 +18,9 @@ from math import inf
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.lifting import extensible_ranges, lift
-from conclave.checking.beyond.linear_numbers import Validity, linear
-from conclave.checking.beyond.stepper import TypeTooSmall
+from conclave.checking.lifted.lifting import extensible_ranges, lift
+from conclave.checking.lifted.linear_numbers import Validity, linear
+from conclave.checking.lifted.stepper import TypeTooSmall
 from conclave.checking.timing.silent_runs import Event, Loop, Silence, SilentRuns, link_of
 from conclave.language.data.sizes import SIZES, open_sizes
 from conclave.language.data.types import MapType, Plain

@@ -10,8 +10,8 @@ from math import inf
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.checking.beyond.linear_numbers import NotLinear
-from conclave.checking.beyond.stepper import TypeTooSmall
+from conclave.checking.lifted.linear_numbers import NotLinear
+from conclave.checking.lifted.stepper import TypeTooSmall
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.model import Model, Rule, State

@@ -5,7 +5,7 @@ or after a fault (``engines/liveness/horizon/doomed.py``).
 
 The state graph yields candidates: states from which the goal may be unreachable
 (``engines/liveness/horizon/no_progress.py``). Random walks continue beyond the horizon with wider bounds
-(``checking/beyond/goal_walks.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
+(``checking/lifted/goal_walks.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
 does, the property is neither proved nor refuted: it is unknown.
 """
 
@@ -66,7 +66,7 @@ from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.checking.beyond.goal_walks import WidenedModel
+    from conclave.checking.lifted.goal_walks import WidenedModel
 
 _IN_DOUBT = Atom("bound for the horizon")
 
@@ -321,7 +321,7 @@ class _HorizonProbe:
 
     @cached_property
     def wide(self) -> "WidenedModel":
-        from conclave.checking.beyond.goal_walks import WidenedModel
+        from conclave.checking.lifted.goal_walks import WidenedModel
 
         return WidenedModel(self._runs.exploration.model)
 

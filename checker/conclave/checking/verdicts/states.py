@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.checking.hints.lints import lint_model, reading_notes
-from conclave.checking.verdicts.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.engines.search.exploration import Exploration
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope

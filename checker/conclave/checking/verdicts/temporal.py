@@ -16,8 +16,8 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.checking.asking.unknown import starved
 from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
-from conclave.checking.verdicts.unknown import starved
 from conclave.engines.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,
@@ -80,10 +80,10 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     may_excuse_ties = not is_ctl(formula) and prop is not NO_STARVED_TIMEOUT
     if verdict.outcome is Outcome.HOLDS and may_excuse_ties and timing.random_timeouts(runs.exploration.model.rules):
         verdict = _with_lasting_ties(runs, prop, verdict)
-    # ``timing/tied_outages.py`` needs the figure even if recovery is not checked.
+    # ``further/tied_outages.py`` needs the figure even if recovery is not checked.
     has_figure = prop.function is recovery or (prop is NO_STARVED_TIMEOUT and timing.leader_within is not None)
     if verdict.outcome is Outcome.HOLDS and has_figure and timing.has_durations:
-        from conclave.checking.quantitative.failover import longest_failover
+        from conclave.checking.verdicts.failover import longest_failover
 
         verdict = replace(verdict, failover=longest_failover(runs, timing))
     return replace(verdict, seconds=time.perf_counter() - started)
@@ -243,7 +243,7 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
     if properties and timing_of(model).has_timeouts:
         atoms += atoms_of(none_starves(model)).values()
     if timing_of(model).has_durations and any(prop.function is recovery for prop, _ in properties):
-        from conclave.checking.quantitative.failover import LEADERLESS
+        from conclave.checking.verdicts.failover import LEADERLESS
 
         atoms.append(LEADERLESS)
     runs.evaluate(atoms)

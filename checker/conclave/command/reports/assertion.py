@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.reports.failed_proof import failed_proof_text
 from conclave.command.reports.false_parts import false_part_lines
 from conclave.command.reports.sequence.text import diagram_text

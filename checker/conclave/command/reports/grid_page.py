@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.reports.evidence import outcome_badge
 from conclave.command.reports.fault_page import evidence_page, lazy_sections, render_evidence
 from conclave.command.reports.markup import Markup, element, join

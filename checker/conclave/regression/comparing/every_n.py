@@ -6,9 +6,9 @@ from typing import Any
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
-from conclave.checking.verdicts.unknown import all_unknown
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree, VersionChange
 from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
 from conclave.semantics.requests.property_selection import existing_properties

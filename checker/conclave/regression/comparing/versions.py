@@ -20,7 +20,7 @@ from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.questions import FIRST_BUDGET, asks_about_rivals, further_questions
 from conclave.checking.run_engine import limits_duplicates, run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements

@@ -15,13 +15,13 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadlines
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.engine import engines
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.questions import asks_about_rivals
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
-from conclave.checking.verdicts.unknown import all_unknown
+from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate

@@ -17,10 +17,10 @@ from conclave.base.sent_files import restore_paths
 from conclave.base.waiting import await_result
 from conclave.base.worker import WorkerKilled
 from conclave.base.worker_pool import WorkerPool
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.loading.find_model import files_read, find_model
-from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model

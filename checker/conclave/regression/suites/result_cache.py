@@ -20,9 +20,9 @@ from pathlib import Path
 
 from conclave.base.cache import cache_directory, evict, read_cached, write_cached
 from conclave.base.errors import ConclaveError
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.regression.suites.check_suites import SuiteOptions, bound_model, check_all, judge
 from conclave.regression.suites.compare import add_cross_checks, compare
 from conclave.regression.suites.earlier_questions import earlier_questions

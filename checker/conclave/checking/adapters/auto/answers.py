@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto.race import Race
-from conclave.checking.shared_counterexamples import refutations
+from conclave.checking.further.shared_counterexamples import refutations
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import (
     Outcome,

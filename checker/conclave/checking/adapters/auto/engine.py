@@ -13,10 +13,10 @@ from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
+from conclave.checking.asking.unknown import with_memory_note
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
-from conclave.checking.verdicts.unknown import with_memory_note
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import too_many_initial
@@ -55,7 +55,7 @@ class AutoEngine(Engine):
 def _search(request: Request) -> Run:
     if not request.is_single or request.is_bounded or not timing_of(request.model).has_durations:
         return check_with_open_sizes(request, EXPLORER)
-    from conclave.checking.beyond.counted_first import CountedFirst
+    from conclave.checking.adapters.auto.counted_first import CountedFirst
 
     return CountedFirst(request, lambda question: check_with_open_sizes(question, EXPLORER)).check()
 

@@ -25,8 +25,8 @@ from conclave.checking.adapters.auto.answers import Answers
 from conclave.checking.adapters.auto.race import Entrant, Race, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
+from conclave.checking.asking.unknown import all_unknown, out_of_time
 from conclave.checking.engine import engines
-from conclave.checking.verdicts.unknown import all_unknown, out_of_time
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress

@@ -11,7 +11,7 @@ from __future__ import annotations
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto.answers import Answers
 from conclave.checking.adapters.auto.race import PATIENCE_SECONDS, Race, SearchState
-from conclave.checking.verdicts.unknown import WILL_NOT_FIT, out_of_time
+from conclave.checking.asking.unknown import WILL_NOT_FIT, out_of_time
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

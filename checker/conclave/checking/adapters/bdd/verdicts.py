@@ -16,12 +16,12 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
 from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck, state_vacuity
+from conclave.checking.asking.in_worker import check_in_worker
+from conclave.checking.asking.unknown import compilation_stopped, stopped_by
 from conclave.checking.engine import timed_run
-from conclave.checking.in_worker import check_in_worker
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.checking.verdicts.unknown import compilation_stopped, stopped_by
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE

@@ -13,8 +13,8 @@ from conclave.checking.adapters.every_n.failed_proofs import failed_test, with_d
 from conclave.checking.adapters.every_n.lemma_file import lemma_methods
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.adapters.every_n.termination import Answer
+from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
-from conclave.checking.verdicts.unknown import out_of_time, stop_with_remedy
 from conclave.language.properties import Property
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder

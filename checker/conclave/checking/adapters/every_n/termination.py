@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.checking.adapters.every_n.failed_proofs import failed_test
+from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
-from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing

@@ -9,8 +9,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.questions import FALLBACK_BUDGET
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model

@@ -10,9 +10,9 @@ from conclave.checking.adapters.bdd.engine import has_bdd_library
 from conclave.checking.adapters.explorer.tiers import reporting_once
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import logged_search, note_abandoned
+from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.verdicts.states import violation_verdict
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.engines.bdd.forking import iterate_apart
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration

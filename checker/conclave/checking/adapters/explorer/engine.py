@@ -18,9 +18,9 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
+from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
 from conclave.checking.questions import has_default_stall
-from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
@@ -252,7 +252,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, str], ...] | None:
     if exploration.persistent is not None or not result.verdicts[0].horizon:
         return None
-    from conclave.checking.timing.stopped_time import may_outrun_timers
+    from conclave.checking.further.stopped_time import may_outrun_timers
 
     if not may_outrun_timers(exploration.request, result.verdicts[0]):
         return None
@@ -276,7 +276,11 @@ def _noting_limits(result: Run, outrun: tuple[tuple[str, str], ...] | None, stal
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:
     from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
-    from conclave.checking.timing.starvation import is_unfinished, is_worth_asking_in_passing, proofs_against_starvation
+    from conclave.checking.further.starvation import (
+        is_unfinished,
+        is_worth_asking_in_passing,
+        proofs_against_starvation,
+    )
     from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
     if proofs := proofs_against_starvation(exploration.request, result):  # it stands if that property fails later

@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
+from conclave.checking.asking.unknown import SMALLER, stop_with_remedy
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
-from conclave.checking.verdicts.unknown import SMALLER, stop_with_remedy
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.engines.search.exploration import Exploration, explore

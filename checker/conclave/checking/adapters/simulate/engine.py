@@ -5,8 +5,8 @@ from __future__ import annotations
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.request import Request

@@ -19,10 +19,10 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.adapters.symbolic.query import SymbolicQuery, compile_query, state_properties, state_verdict
 from conclave.checking.adapters.symbolic.temporal import TemporalCheck
+from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, timed_run
 from conclave.checking.verdicts.certificates import write_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
-from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.smt.effort import BOUNDED, Stage
 from conclave.engines.smt.goal import SymbolicResult

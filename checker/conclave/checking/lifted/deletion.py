@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelFault
 from conclave.base.shrinking import shrink_by_halving
-from conclave.checking.beyond.stepper import Action, Edge, OutOfWork, Stepper, Vertex, Walk
+from conclave.checking.lifted.stepper import Action, Edge, OutOfWork, Stepper, Vertex, Walk
 from conclave.language.rules import Fairness, Pace
 
 # With lower limits, fewer deletions succeed, and counterexamples stay longer. With higher ones, each failed deletion

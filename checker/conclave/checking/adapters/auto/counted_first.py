@@ -16,7 +16,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.attempt import Attempt
 from conclave.checking.asking.log import asking
-from conclave.checking.timing.starvation import may_wait_for_counting
+from conclave.checking.further.starvation import may_wait_for_counting
 from conclave.language.data.lifted_bounds import STRICT
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE, open_sizes, resized, size_overrides
 from conclave.language.model import Model
@@ -104,7 +104,7 @@ class CountedFirst:
 def _covering_copy(request: Request) -> tuple[Model, str] | None:
     """Return the counted copy and the names of its counters, if it has every run of the bounded model."""
     from conclave.checking.beyond.counting import counted_copy
-    from conclave.checking.beyond.number_flow import largest_bound
+    from conclave.checking.lifted.number_flow import largest_bound
 
     model = request.model
     copy = counted_copy(request, Run(model, request.name, {}, ()), request.selection.names)

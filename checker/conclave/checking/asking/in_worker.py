@@ -12,7 +12,7 @@ from threading import Thread
 from conclave.base.channel import Channel
 from conclave.base.deadline import Cause, Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Verdict

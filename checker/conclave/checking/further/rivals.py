@@ -11,7 +11,7 @@ from conclave.base.deadline import GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.base.errors import UsageError
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
-from conclave.checking.verdicts.unknown import remedy_for
+from conclave.checking.asking.unknown import remedy_for
 from conclave.language.data.sizes import open_sizes
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope

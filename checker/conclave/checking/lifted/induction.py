@@ -10,9 +10,9 @@ from enum import Enum, auto
 from itertools import combinations
 
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.choices import chooses_among_growing, runs_out_of_choices
-from conclave.checking.beyond.linear_numbers import NotLinear, Validity, coefficients, linear
-from conclave.checking.beyond.stepper import Move, Stepper, Vertex
+from conclave.checking.lifted.choices import chooses_among_growing, runs_out_of_choices
+from conclave.checking.lifted.linear_numbers import NotLinear, Validity, coefficients, linear
+from conclave.checking.lifted.stepper import Move, Stepper, Vertex
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, starved_groups
 from conclave.language.data.types import BagType, Plain, Type

@@ -13,11 +13,11 @@ from conclave.base.deadline import Cause, GaveUp, Interrupted, OutOfTime, time_l
 from conclave.base.numerals import plural
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
+from conclave.checking.asking.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.beyond.sample import Sample
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
 from conclave.checking.timing.assumptions import notes_on_first_budget
-from conclave.checking.verdicts.unknown import ran_out_of_memory, remedy_for, with_memory_note
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request

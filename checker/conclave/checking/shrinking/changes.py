@@ -1,7 +1,7 @@
 """Changed copies of a model: with fewer faults, to shrink a counterexample, or with an edit, to try a piece of advice.
 
-A variant is a subclass that is made at run time. Changing the instance would be simpler, but a search instantiates the
-class again whenever it needs larger sizes, and would then silently check the original.
+A changed model is a subclass that is made at run time. Changing the instance would be simpler, but a search
+instantiates the class again whenever it needs larger sizes, and would then silently check the original.
 """
 
 import linecache
@@ -20,7 +20,7 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 
 @dataclass(frozen=True)
-class Variant:
+class Change:
     """Changes to a model.
 
     budgets: other values of parameters, mostly the numbers of faults.

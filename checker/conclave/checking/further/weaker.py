@@ -139,7 +139,7 @@ def weaker_configurations(model: Model) -> list[Changes]:
 
 def _fewer_faults(model: Model) -> Iterator[Changes]:
     """Halve one budget after the other, down to 0. Timing costs the most states, and crashes matter the most."""
-    from conclave.checking.shrinking.fault_kinds import kind_of
+    from conclave.checking.asking.fault_kinds import kind_of
 
     kinds = [kind_of(model, rule) for rule in reversed(model.rules) if rule.kind is RuleKind.FAULT]
     ordered = sorted(

@@ -7,8 +7,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.follow_up import Ask, follow_up, with_grace, with_sizes_of
+from conclave.checking.asking.unknown import starved
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.verdicts.unknown import starved
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED

@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import combinations
 
 from conclave.base.errors import Disabled
-from conclave.checking.beyond.linear_numbers import MixedLines, NotLinear, Validity, linear
+from conclave.checking.lifted.linear_numbers import MixedLines, NotLinear, Validity, linear
 from conclave.language.data.types import (
     BagType,
     FifoType,

@@ -4,9 +4,9 @@ from collections.abc import Callable, Container, Hashable, Sequence
 from random import Random
 
 from conclave.base.deadline import check_deadlines
-from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
-from conclave.checking.beyond.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
-from conclave.checking.beyond.stepper import TypeTooSmall, check_room
+from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
+from conclave.checking.lifted.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
+from conclave.checking.lifted.stepper import TypeTooSmall, check_room
 from conclave.language.data.lifted_bounds import UNBOUNDED, ignores_bounds, is_counted
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State

@@ -9,7 +9,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from itertools import pairwise
 from random import Random
 
-from conclave.checking.beyond.stepper import LOOK_UP, Action, Stepper, Walk
+from conclave.checking.lifted.stepper import LOOK_UP, Action, Stepper, Walk
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
