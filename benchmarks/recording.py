@@ -22,9 +22,9 @@ from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.adapters.auto.worker import Answer, start_engine
+from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.run_engine import dispatch
 from conclave.command.main import build_parser
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.semantics.native.kernels.load_kernels import load_kernels

@@ -173,6 +173,61 @@ def test_imports_point_one_way() -> None:
     assert [f"{low} imports {high}" for low, high in edges if ranks[high] > ranks[low]] == []
 
 
+PARTS_OF_CHECKING = (
+    "loading engine evidence decision lifted knowledge asking timing questions hints sizes verdicts dispatch "
+    "quantitative beyond saved further plan run_engine shrinking advice cross_check adapters verify_certificate"
+)
+
+
+def test_the_parts_of_checking_import_one_way() -> None:
+    """The exception is the registry, which finds the engines."""
+    order = PARTS_OF_CHECKING.split()
+    edges = (edge for edge in import_graph().edges if all(name.startswith("conclave.checking.") for name in edge))
+    parts = {(importer.split(".")[2], imported.split(".")[2]) for importer, imported in edges}
+    assert {(low, high) for low, high in parts if order.index(low) < order.index(high)} == {("engine", "adapters")}
+
+
+MAKERS_OF_ANSWERS = (
+    "adapters/",
+    "verdicts/",
+    "sizes/sizing.py",
+    "asking/unknown.py",
+    "asking/background.py",
+    "beyond/counting.py",
+    "beyond/findings.py",
+    "saved/replaying.py",
+)
+"""They put together the answer to a single question, which is evidence for ``decision.py``."""
+
+
+def edits_verdicts(text: str) -> bool:
+    return bool(re.search(r"\b(as_unknown|withheld|with_assumptions|withdraw_uncovered)\(|\b(verdicts|outcome)=", text))
+
+
+def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
+    """Afterwards, a counterexample may only be exchanged for a simpler one."""
+    editors = {one.file.removeprefix("checking/") for one in files_below("checking") if edits_verdicts(one.text)}
+    others = {file for file in editors if not file.startswith(MAKERS_OF_ANSWERS)}
+    assert others == {"decision.py", "shrinking/simplification.py"}
+
+
+def test_the_decision_asks_no_engine_and_no_clock() -> None:
+    allowed = (
+        "collections.",
+        "dataclasses.",
+        "functools.",
+        "conclave.checking.evidence.",
+        "conclave.semantics.results.",
+    )
+    imports = modules()["conclave.checking.decision"].imports
+    assert {name for name in imports if not name.startswith(allowed)} == {"conclave.language.properties.NO_MODEL_ERROR"}
+
+
+def test_no_verdict_depends_on_the_number_of_a_version() -> None:
+    deciding = (one for one in files_below("checking") if not one.file.startswith("checking/loading/"))
+    assert [one.file for one in deciding if re.search(r'"0\.\d+\.\d+"|version_key', one.text)] == []
+
+
 def circles_without(known: dict[str, Module], excused: Iterable[tuple[str, str]]) -> list[list[str]]:
     """Return the circles that remain without the ``excused`` imports for types."""
     known = dict(known)

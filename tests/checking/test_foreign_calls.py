@@ -7,6 +7,7 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.background import Background
+from conclave.checking.asking.search import Check
 from conclave.checking.beyond.revision import start_first_walks
 from conclave.checking.beyond.sample import Sample, walks_key
 from conclave.checking.run_engine import run_engine
@@ -51,7 +52,7 @@ def test_guessing_sizes_does_not_execute_the_call(tmp_path: Path, engine: str) -
 def test_the_first_walks_do_not_execute_the_call(tmp_path: Path, place: str) -> None:
     request = request_with_call(tmp_path, place)
     with Background(is_available=True) as background:
-        start_first_walks(request, background)
+        start_first_walks(Check(request, "auto", None, background))
         key = walks_key(request.model, Sample(("no model error", "claim"), {}, is_brief=False))
         background.answer(key)
         assert background.has_answered(key)

@@ -14,9 +14,11 @@ from conclave.checking.adapters.auto import counted_first
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
+from conclave.checking.asking.search import Check
 from conclave.checking.beyond import compiled_runs, look
+from conclave.checking.dispatch import dispatch
 from conclave.checking.further import more_early_timeouts
-from conclave.checking.run_engine import dispatch, run_engine
+from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.language.params import UNLIMITED
 from conclave.semantics.compiler.compile import Compiler
@@ -133,9 +135,11 @@ def test_the_largest_budget_that_fits_is_covered_with_few_searches(states, fitti
             searched.append(budget)
         return withheld(first, Stop(Cause.INCONCLUSIVE, ""), lambda _: budget == UNLIMITED or budget > fitting)
 
-    _, covered = more_early_timeouts.check_more_early_timeouts(request, first, ask, Background())
+    check = Check(request, "explorer", ask, Background())
+    check.result = first
+    list(more_early_timeouts.more_early_timeouts(check))
     assert searched == [UNLIMITED, *expected]
-    assert {*covered.values()} == {fitting}
+    assert {*check.early_timeouts.values()} == {fitting}
 
 
 CLIMBS = """

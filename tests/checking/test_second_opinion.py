@@ -3,7 +3,10 @@
 from dataclasses import replace
 
 from conclave import Election, Range, Var, check, rule, within
-from conclave.checking.further.second_opinion import with_second_opinion
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.search import Check
+from conclave.checking.decision import decide
+from conclave.checking.further.second_opinion import second_opinion
 from conclave.semantics.requests.request import Request
 
 
@@ -17,6 +20,12 @@ class Renews(Election):
 
     def is_leader(self, i):
         return i == 0
+
+
+def with_second_opinion(request, result, ask):
+    shared = Check(request, "bdd", ask, Background())
+    shared.result = result
+    return decide(result, second_opinion(shared))
 
 
 def test_a_search_that_lacks_memory_marks_the_result():

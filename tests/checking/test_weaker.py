@@ -7,8 +7,9 @@ import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.dispatch import dispatch
 from conclave.checking.further import weaker
-from conclave.checking.run_engine import dispatch, run_engine
+from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -79,14 +79,15 @@ def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQues
 
 
 def asks_about_rivals(request: Request) -> bool:
-    """Return whether the default engine also checks the invariants with competing candidates."""
-    return request.tries_rivals and not request.is_bounded and bool(rival_timing(request.model))
+    """Return whether the invariants are also checked with competing candidates."""
+    return request.tries_rivals and bool(rival_timing(request.model))
 
 
 def is_settled_by_graph(request: Request, result: Run) -> bool:
     """Return whether the state graph of the first question determines these verdicts."""
     has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
-    return request.is_bounded or not (has_horizon or further_questions(request.model))
+    has_more_runs = not request.is_bounded and (has_horizon or further_questions(request.model))
+    return not has_more_runs and not asks_about_rivals(request)
 
 
 def default_timing(cls: type[Model]) -> dict[str, Any]:

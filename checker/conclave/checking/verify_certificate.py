@@ -18,6 +18,7 @@ from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.asking.unknown import starved
+from conclave.checking.dispatch import dispatch
 from conclave.checking.further.starvation import (
     NONE_STARVES,
     is_unfinished,
@@ -25,7 +26,6 @@ from conclave.checking.further.starvation import (
     shows_starvation,
 )
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.run_engine import dispatch
 from conclave.checking.timing.assumptions import timing_assumptions
 from conclave.checking.timing.urgency import assumed_urgency
 from conclave.checking.verdicts.certificates import SIZE_PREFIX

@@ -246,10 +246,7 @@ def _compare_pair(
         parameters = config.parameters if config else args.parameters
         deadline = Deadline(args.seconds)
         try:
-            before, after = (
-                Request(v.instantiate(parameters, own), v.name, deadline=deadline, tries_rivals=not config)
-                for v, own in sides
-            )
+            before, after = (Request(v.instantiate(parameters, own), v.name, deadline=deadline) for v, own in sides)
         except UsageError as mistake:
             if len(chosen) == 1:
                 raise

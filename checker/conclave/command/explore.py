@@ -31,7 +31,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.questions import first_question
-    from conclave.checking.run_engine import run_engine, with_rivals
+    from conclave.checking.run_engine import run_engine
     from conclave.checking.shrinking.simplification import simplify_traces
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.reports.live.server import serve
@@ -61,7 +61,7 @@ def run(args: argparse.Namespace) -> int:
     def check() -> Run:
         deadline = Deadline(_PROGRAM_CHECK_SECONDS if Traits.of(bound).has_timeline else None)
         request = Request(instantiate(model, values), args.model, deadline=deadline)
-        return simplify_traces(with_rivals(request, run_engine(request)))
+        return simplify_traces(run_engine(request))
 
     unclaimed = unclaimed_properties(model)
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]

@@ -8,7 +8,8 @@ import pytest
 
 from conclave import Coordination, Counter, Crashes, Map, Range, Var, invariant, lemma, measure, rule, when, within
 from conclave.base.deadline import Cause
-from conclave.checking.run_engine import dispatch, run_engine
+from conclave.checking.dispatch import dispatch
+from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.language.model import Model
 from conclave.models.latch import Latch

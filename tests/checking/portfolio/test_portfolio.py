@@ -10,18 +10,20 @@ import pytest
 
 from conclave import Map, Model, Network, Range, Var, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Cause, Deadline
+from conclave.checking import plan
 from conclave.checking.adapters.auto import portfolio as auto
 from conclave.checking.adapters.auto import stopping, worker
 from conclave.checking.adapters.auto.race import Race
 from conclave.checking.adapters.explorer import graph_analysis
 from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.evidence import Doubt
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
 from conclave.command.main import main
 from conclave.models.randomized import Randomized
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
+from conclave.semantics.results.verdict import Outcome, Stop
 from tests.checking.adapters.test_auto import Patient, only
 
 
@@ -69,11 +71,9 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
 
 
 def test_a_verdict_that_is_withdrawn_earns_no_credit(monkeypatch) -> None:
-    def withdraw(_, run: Run, background) -> Run:
-        return withheld(run, Stop(Cause.HORIZON, "doubtful"), lambda verdict: verdict.property == "ends")
-
+    doubt = plan.Question("doubt", lambda _: [Doubt(["ends"], Stop(Cause.HORIZON, "doubtful"))])
     only(monkeypatch, "bdd")
-    monkeypatch.setattr("conclave.checking.beyond.revision.revise_beyond_horizon", withdraw)
+    monkeypatch.setattr(plan, "PLAN", (doubt, *plan.PLAN))
     credits = [note for note in run_engine(request(["in range", "ends"]), "auto").notes if "decided by" in note]
     assert any("in range" in note for note in credits)
     assert not any("ends" in note.partition(":")[0] for note in credits)

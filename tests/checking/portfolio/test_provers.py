@@ -11,7 +11,7 @@ from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.credits import with_credits
+from conclave.checking.verdicts.credits import credits_of
 from conclave.command.show import show_run
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -26,7 +26,7 @@ def test_a_proof_for_every_n_ends_the_search_and_says_what_it_leaves_open(monkey
     run = Portfolio(Request(Token(n=7), "token", ["one works"], MUCH, Deadline(100))).check(Patient().check)
     verdict = run.verdict("one works")
     assert (verdict.outcome, verdict.engine) == (Outcome.HOLDS, "every-n")
-    assert with_credits(run).notes[-1].endswith("beside the explorer: for every n, runs without a model error")
+    assert credits_of(run)[-1].endswith("beside the explorer: for every n, runs without a model error")
     assert run.holds
 
 

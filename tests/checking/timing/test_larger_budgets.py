@@ -24,7 +24,9 @@ from conclave import (
     when,
 )
 from conclave.base.deadline import Cause
+from conclave.checking import plan
 from conclave.checking.asking.serialization import from_bytes, to_bytes
+from conclave.checking.evidence import Answer, Carries, Doubt
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget
@@ -146,18 +148,16 @@ class SecondTry(Election):
 
 
 EARLIER_REVISIONS = {
-    "kept": lambda proof: proof,
-    "proved again": lambda proof: replace(proof, certificate=None),
-    "out of time": lambda proof: proof.as_unknown(Stop(Cause.TIME, "out of time")),
+    "kept": lambda proof: Answer(proof, Carries.PROOFS),
+    "proved again": lambda proof: Answer(replace(proof, certificate=None), Carries.PROOFS),
+    "out of time": lambda proof: Doubt([proof.property], Stop(Cause.TIME, "out of time")),
 }
 
 
 @pytest.mark.parametrize("revision", EARLIER_REVISIONS)
 def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path, monkeypatch, revision):
-    def earlier_question(request, result, ask):
-        return replace(result, verdicts=tuple(map(EARLIER_REVISIONS[revision], result.verdicts)))
-
-    monkeypatch.setattr("conclave.checking.plan.with_second_opinion", earlier_question)
+    earlier = plan.Question("earlier", lambda check: [*map(EARLIER_REVISIONS[revision], check.result.verdicts)])
+    monkeypatch.setattr(plan, "PLAN", (earlier, *plan.PLAN))
     model, path = tmp_path / "second_try.py", tmp_path / "proof.smt2"
     model.write_text(SECOND_TRY)
     run = check(str(model), n=2, engine="induction", properties="uniqueness", options={"certificate": path})

@@ -1,4 +1,4 @@
-"""The default check of a synchronous model lets candidates compete, unless the user has chosen the timing."""
+"""Each check of a synchronous model lets candidates compete, unless the user has chosen the timing."""
 
 import re
 
@@ -57,7 +57,7 @@ def test_too_many_states_are_sampled(monkeypatch):
 
 
 @pytest.mark.middle
-def test_the_commands_agree_and_a_suite_keeps_its_meaning(tmp_path, monkeypatch):
+def test_the_commands_agree(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "twice.py").write_text(VOTES_TWICE)
     suite = 'model = "twice.py"\n[[configuration]]\nname = "a"\nengine = "auto"\nonly = ["uniqueness"]\n'
@@ -66,13 +66,13 @@ def test_the_commands_agree_and_a_suite_keeps_its_meaning(tmp_path, monkeypatch)
     assert main(["run", "twice.py", "--save", "run.json", "--report", "run.html"]) == 1
     assert main(["replay", "run.json"]) == 1
     assert main(["diff", "raft", "twice.py", "n=3"]) == 1
-    assert main(["check", "twice.toml"]) == 0
+    assert main(["check", "twice.toml"]) == 1
 
 
 @pytest.mark.middle
 def test_each_cell_of_a_grid_has_rivals_whatever_is_cached(capsys):
     command = ["run", "raft", "n=2", "quorum=1..2", "--property", "uniqueness"]
-    assert main([*command, "--engine", "explorer"]) == 0
+    assert main([*command, "early_timeouts=0"]) == 0
     for _ in range(2):
         assert main(command) == 1
         assert "1 of 2 cells hold" in capsys.readouterr().out
@@ -83,3 +83,10 @@ def test_each_cell_of_a_grid_has_rivals_whatever_is_cached(capsys):
 def test_the_page_has_the_verdict_of_run(timing, outcome):
     page = explore(Raft, n=2, quorum=1, properties="uniqueness", **timing)
     assert re.findall(r'"uniqueness", ?"outcome": ?"(\w+)"', page.scripts[0]) == [outcome]
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("options", ["--bounded", "--engine explorer", "--engine por", "--engine bdd", "--threads 1"])
+def test_no_option_leaves_the_rivals_out(options, capsys):
+    assert main(["run", "raft", "n=2", "quorum=1", "--property", "uniqueness", *options.split()]) == 1
+    assert "violate uniqueness" in capsys.readouterr().out

@@ -9,6 +9,7 @@ import pytest
 from conclave.base.deadline import Cause
 from conclave.regression.suites.check_suites import SuiteOptions, check_one, judge
 from conclave.regression.suites.suite import read_suite
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop
 from tests.random_cases import middle
 from tests.regression.suites.test_false_passes import conclave
@@ -100,10 +101,10 @@ def test_a_later_doubt_is_excused_only_if_it_takes_back_the_recorded_answer(tmp_
     (config,) = read_suite(tmp_path / "mine.toml").configurations
     run = check_one(config, options).run
     answers = (Outcome.HOLDS, Outcome.VIOLATED)
-    for recorded, found, since in product(answers, answers, ("", "0.8.0", "0.9.0")):
-        doubted = replace(run.verdict("recovery"), outcome=found).as_unknown(Stop(Cause.HORIZON, "in doubt", since))
+    for recorded, found, test in product(answers, answers, (None, Safeguard.FLAPPING, Safeguard.STARVATION)):
+        doubted = replace(run.verdict("recovery"), outcome=found).as_unknown(Stop(Cause.HORIZON, "in doubt", test))
         checked = judge(replace(config, expect={"recovery": recorded}), replace(run, verdicts=(doubted,)), options)
-        assert checked.as_expected == (recorded is found and since == "0.9.0")
+        assert checked.as_expected == (recorded is found and test is Safeguard.STARVATION)
 
 
 def test_a_lack_of_ballots_does_not_excuse_an_invariant_that_has_come_to_hold(tmp_path: Path) -> None:

@@ -8,21 +8,22 @@ import pytest
 
 import conclave
 from conclave.base.deadline import Cause
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 pytestmark = pytest.mark.quick
 
 PACKAGE = Path(conclave.__file__).parent
-STOP = Stop(Cause.TIME, "out of time", since="0.9.0")
+STOP = Stop(Cause.TIME, "out of time", Safeguard.STARVATION)
 
-OF_THE_STOP = {"outcome", "cause", "reason", "unknown_since", "was_violated"}
+OF_THE_STOP = {"outcome", "cause", "reason", "safeguards", "was_violated"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
 OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds", "outrun"}
 OF_THE_WORK |= {"stall_test"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
-LOST |= {"assumptions", "failover", "is_proved_beyond", "excludes_ties"}
+LOST |= {"assumptions", "failover", "is_proved_beyond"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:
@@ -42,7 +43,12 @@ def test_an_unknown_loses_the_answer_and_keeps_the_rest(outcome: Outcome, keeps_
     verdict = full_verdict(outcome)
     defaults = {field.name: field.default for field in fields(Verdict) if field.name in lost}
     expected = replace(
-        verdict, outcome=Outcome.UNKNOWN, cause=Cause.TIME, reason="out of time", unknown_since="0.9.0", **defaults
+        verdict,
+        outcome=Outcome.UNKNOWN,
+        cause=Cause.TIME,
+        reason="out of time",
+        safeguards={Safeguard.STARVATION},
+        **defaults,
     )
     expected = replace(expected, was_violated=outcome is Outcome.VIOLATED)
     unknown = verdict.as_unknown(STOP, keeps_trace=keeps_trace)

@@ -153,10 +153,19 @@ def run_trials(trials: Sequence[Trial], deadline: Deadline) -> None:
 
             wait_for_message(running)
             for worker, trial in running.items():
-                with suppress(ConclaveError, GaveUp, InternalError):  # advice must not cost the verdicts
-                    for finding in worker.messages():
-                        trial.finding = finding
+                _collect(worker, trial)
             running = {worker: trial for worker, trial in running.items() if not worker.is_finished}
+
+
+def _collect(worker: Worker, trial: Trial) -> None:
+    try:
+        for finding in worker.messages():
+            trial.finding = finding
+    except InternalError as bug:  # advice must not cost the verdicts, but the bug has to show
+        problem = str(bug).strip().splitlines()[-1]
+        trial.finding = Finding(trial.finding.text, f"its trial met a bug in Conclave, please report it: {problem}")
+    except (ConclaveError, GaveUp):  # the model need not accept the change
+        pass
 
 
 def _start(trial: Trial) -> Worker:

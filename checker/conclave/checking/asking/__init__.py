@@ -1,6 +1,6 @@
 """How the questions of ``plan.py`` are put to the engines.
 
-Start with ``log.py``, which calls an engine and notes what that took. ``follow_up.py`` derives a further question from
-the user's, with its sizes and its share of the time. ``background.py`` lets an idle core answer one ahead of its turn.
-``attempt.py`` abandons a search for a cheaper one.
+Start with ``search.py``, which searches or samples a variant in time. ``follow_up.py`` derives its request from the
+user's, ``log.py`` notes what it took, and ``unknown.py`` gives a reason and a remedy if it has no answer.
+``background.py`` lets an idle core answer ahead of its turn, and ``attempt.py`` abandons a search for a cheaper one.
 """

@@ -4,23 +4,20 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, time_limit
+from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
-from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
-from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.results.verdict import Run
 
 Ask = Callable[[Request, str], Run]
 """Has the engine of this name answer."""
 
 SEARCH_SHARE = 0.6
 """Of the remaining time, for a search that a sample follows if it does not end. With more, the sample ends late."""
-GRACE_SECONDS = 2.0
+GRACE_SECONDS = 1.5
 """A test of "holds" may exceed the time limit by this much, which compiling a small model and sampling it take. With
 less, an engine that spends all the time on one property loses its proofs of the others.
 """
@@ -40,31 +37,22 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
     )
 
 
-def ask_explorer(request: Request, model: Model, name: str, ask: Ask, max_states: int | None = None) -> Verdict:
-    """Search the compiled states for one property. A proof depends on the answer, so it gets all the time."""
-    question = replace(follow_up(request, model, [name], max_states), budget=Budget(has_many_states=True))
-    try:
-        with time_limit(request.deadline):
-            return ask(question, EXPLORER).verdict(name)
-    except GaveUp as problem:
-        stop = stop_with_remedy(problem.cause, problem)
-    except MemoryError:
-        stop = stop_with_remedy(Cause.MEMORY, "out of memory")
-    return all_unknown(question, EXPLORER, stop).verdict(name)
-
-
 def as_search(request: Request) -> Request:
     remaining = request.deadline.remaining
+    if remaining == 0:
+        return request
     return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
 
 
-def as_sample(request: Request) -> Request:
-    return replace(request, deadline=with_grace(request.deadline), options={RUNS.name: SAMPLED_RUNS})
+def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:
+    return replace(request, deadline=with_grace(request.deadline), options={RUNS.name: runs})
 
 
 def with_grace(deadline: Deadline) -> Deadline:
+    """All tests after the time limit share one grace."""
     remaining = deadline.remaining
-    return Deadline(None if remaining is None else remaining + GRACE_SECONDS)
+    overdue = 0.0 if deadline.seconds is None else max(deadline.elapsed - deadline.seconds, 0.0)
+    return Deadline(None if remaining is None else max(remaining + GRACE_SECONDS - overdue, 0.0))
 
 
 def with_sizes_of(earlier: Model, model: Model) -> Model:

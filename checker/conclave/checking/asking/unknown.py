@@ -25,10 +25,9 @@ def remedy_for(cause: Cause) -> str:
     return "give more with --seconds"
 
 
-def with_memory_note(result: Run, request: Request, what: str) -> Run:
+def memory_note(request: Request, what: str) -> str:
     """Say that the verdicts cover less than they might, since ``what`` did not fit."""
-    note = f"the memory limit of {max(request.memory >> 20, 1)} MB is too low for {what}; {memory_remedy()}"
-    return replace(result, notes=(*result.notes, note))
+    return f"the memory limit of {max(request.memory >> 20, 1)} MB is too low for {what}; {memory_remedy()}"
 
 
 def ran_out_of_memory(result: Run) -> bool:
@@ -100,7 +99,10 @@ def with_skipped_properties(request: Request, name: str, result: Run) -> Run:
     return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))
 
 
+def starvation_reason(verdict: Verdict) -> str:
+    return describe_starvation(verdict.trace) or "a timeout never expires in this run"
+
+
 def starved(verdict: Verdict) -> Verdict:
     """Return "unknown" for a verdict whose run starves a timeout."""
-    reason = describe_starvation(verdict.trace) or "a timeout never expires in this run"
-    return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason))
+    return verdict.as_unknown(Stop(Cause.INCONCLUSIVE, starvation_reason(verdict)))

@@ -4,16 +4,24 @@ That copy has the loops in which terms grow forever as cycles of a finite graph,
 long as the terms stay close to each other. The bounds of the model say how close.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
-from conclave.base.version import version_key
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking, call_engine
 from conclave.checking.asking.unknown import ran_out_of_memory
+from conclave.checking.decision import decide
+from conclave.checking.evidence import (
+    Answer,
+    Carries,
+    Doubt,
+    Evidence,
+    Guarded,
+    LookedBeyond,
+)
 from conclave.checking.lifted.lifting import extensible_ranges, lift
 from conclave.checking.lifted.number_flow import Flow, countable_flows
 from conclave.checking.sizes.sizing import check_with_sizing
@@ -27,9 +35,12 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import early_timeouts_suffix
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -42,6 +53,8 @@ _SHARE = 0.2
 """The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
 _FACTOR_IF_UNKNOWN = 10
 """Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
+_OF_ENDLESS_RUNS = {Safeguard.NO_PROGRESS, Safeguard.NO_FAIR_RUN, Safeguard.FLAPPING}
+"""Their doubts say what a loop of the copy would. Any other doubt is weaker, and gives way to that loop."""
 
 
 @dataclass(frozen=True)
@@ -53,7 +66,7 @@ class Counted:
     ranges: the sizes that extend the replaced ranges in a lifted model.
     counterexamples: runs of the copy, by property. They count only once the lifted model has repeated them.
     holding: the verdicts on the properties that hold in the copy.
-    unknown_since: ``Stop.since`` for each property that the horizon of the copy leaves unknown.
+    safeguards: those that leave each property unknown in the copy.
     is_exact: whether each run of the copy is one of the model without its bounds.
     """
 
@@ -64,7 +77,7 @@ class Counted:
     holding: dict[str, Verdict] = field(default_factory=dict)
     is_interrupted: bool = False
     is_exact: bool = False
-    unknown_since: dict[str, str] = field(default_factory=dict)
+    safeguards: dict[str, frozenset[Safeguard]] = field(default_factory=dict)
     is_cut_short: bool = False
     lacked_memory: bool = False
 
@@ -197,11 +210,11 @@ def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
     holding = {v.property: v for v in run.verdicts if v.outcome is Outcome.HOLDS and (is_widest or not v.horizon)}
     if not found.is_exact:
         holding = {}
-    found = replace(found, unknown_since={v.property: v.unknown_since for v in run.verdicts if v.unknown_since})
     return replace(
         found,
         counterexamples=traces | found.counterexamples,
         holding=holding,
+        safeguards={verdict.property: verdict.safeguards for verdict in run.verdicts},
         is_interrupted=run.interrupted,
         is_cut_short=run.lacked_resources,
         lacked_memory=ran_out_of_memory(run),
@@ -224,47 +237,46 @@ def _without_needless_faults(request: Request, run: Run) -> Run:
     return run
 
 
-def with_counted_verdicts(result: Run, counted: Counted) -> Run:
-    """Return ``result`` with "holds" for what it leaves unknown, if that holds in the counted copy.
+def counted_evidence(result: Run, names: Collection[str], counted: Counted) -> Iterator[Evidence]:
+    """Yield what the counted copy adds to ``result``, which has the findings of the walks."""
+    evidence = [item for verdict in result.verdicts for item in _evidence_on(verdict, result.model, counted)]
+    yield from evidence
 
-    A property that a loop of the copy violates does not hold, even if the lifted model has not confirmed that loop.
-    """
-    verdicts = tuple(_with_counted_verdict(verdict, counted) for verdict in result.verdicts)
     unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
-    holding = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and v.property in counted.temporal]
-    notes = list(result.notes)
+    holding = [v.property for v in decide(result, evidence).verdicts if v.is_proof and v.property in counted.temporal]
+    timing = early_timeouts_suffix(result.model)
     if proved := [name for name in holding if name in counted.proved]:
-        how = f"with {counted.names} as a Counter{early_timeouts_suffix(result.model)}"
-        notes.append(DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, {how}"))
-        if not early_timeouts_suffix(result.model):
-            verdicts = tuple(replace(v, is_proved_beyond=v.property in proved) for v in verdicts)
+        how = f"with {counted.names} as a Counter{timing}"
+        yield DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, {how}")
     if partly := [name for name in holding if name in unknown and name not in proved]:
-        notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
-    return replace(result, verdicts=verdicts, notes=tuple(notes), holding_with_counters=counted.holding)
+        yield f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread"
+    yield LookedBeyond(names, counted.holding, () if timing else proved)
 
 
-def _is_only_doubted(verdict: Verdict) -> bool:
-    """Return whether a suite of 0.8.0 would only warn of this unknown. A loop in the copy has to fail such a suite."""
-    return version_key(verdict.unknown_since) > version_key("0.8.0") and not verdict.beyond
+def _evidence_on(verdict: Verdict, model: Model, counted: Counted) -> Iterator[Evidence]:
+    name = verdict.property
+    refutation = counted.counterexamples.get(name)
+    has_loop = counted.is_exact and refutation is not None and refutation.loop_start is not None
+    is_weakly_doubted = bool(verdict.safeguards - _OF_ENDLESS_RUNS) and not verdict.beyond
+    holding = counted.holding.get(name)
+    or_bounded = "or use --bounded to check the bounded model alone"
+
+    if holding is None and _has_cut_chances(verdict, model):
+        problem = "loops with random choices beyond the bound are not decided"
+        remedy = f"count rounds with a Counter and without within(...), {or_bounded}"
+        yield Doubt([name], Stop(Cause.HORIZON, f"{problem}; {remedy}"))
+    elif has_loop and (verdict.outcome is Outcome.HOLDS or is_weakly_doubted):  # although no walk has confirmed it
+        problem = f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter"
+        remedy = f"declare that Counter to see the loop, {or_bounded}"
+        yield Doubt([name], Stop(Cause.HORIZON, f"{problem}; {remedy}", Safeguard.COUNTED_LOOP))
+    elif verdict.cause is Cause.HORIZON and counted.safeguards.get(name):
+        yield Guarded(name, counted.safeguards[name])
+    elif holding is not None and verdict.outcome is Outcome.UNKNOWN and not verdict.beyond:
+        in_own_terms = replace(holding, extent=verdict.extent, scope=verdict.scope)
+        yield Answer(holding if verdict.cause is Cause.UNBOUNDED else in_own_terms, Carries.PROOFS)
 
 
-def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
-    refutation = counted.counterexamples.get(verdict.property)
-    has_loop = refutation is not None and refutation.loop_start is not None
-    if (verdict.outcome is Outcome.HOLDS or _is_only_doubted(verdict)) and counted.is_exact and has_loop:
-        reason = (
-            f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter; "
-            "declare that Counter to see the loop, or use --bounded to check the bounded model alone"
-        )
-        return verdict.as_unknown(Stop(Cause.HORIZON, reason, since="0.8.0"))
-
-    if verdict.cause is Cause.HORIZON and (since := counted.unknown_since.get(verdict.property)):
-        # The copy decides for each version that does not withhold its verdict.
-        return replace(verdict, unknown_since=max(since, verdict.unknown_since, key=version_key))
-
-    holding = counted.holding.get(verdict.property)
-    if holding is None or verdict.outcome is not Outcome.UNKNOWN or verdict.beyond:
-        return verdict
-    if verdict.cause is Cause.UNBOUNDED:
-        return holding
-    return replace(holding, extent=verdict.extent, scope=verdict.scope)
+def _has_cut_chances(verdict: Verdict, model: Model) -> bool:
+    """A bound on the rounds ends every series of ties, and every trap. Walks cannot tell one from the other."""
+    is_cut = any(limit.kind is LimitKind.WITHIN for limit in verdict.limits)
+    return verdict.is_almost_sure and verdict.is_proof and is_cut and any(map(chooses_at_random, model.rules))

@@ -19,6 +19,7 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.growth import growing_variables, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.limits import LimitKind, describe_bounds
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
 from conclave.semantics.traces.trace_text import join_with_and
@@ -106,17 +107,17 @@ class Findings:
         revised = self._revised(found, bound)
         if names := rules_that_choose_collections(lifted, disabled):
             doubt = f"{join_with_and(names)} may be disabled there"
-            since = "0.9.0"
+            safeguard = Safeguard.LACK_OF_CHOICES
         elif is_in_doubt(lifted, self._verdict.property, walk, start):
             doubt = "perhaps"
-            since = "0.10.0"
+            safeguard = Safeguard.END_OF_RANGE
         else:
             return revised
         reason = (
             f"a run beyond the bound {bound} violates it, but {doubt} only because the model's numbers end; "
             "see this run, or widen the bound"
         )
-        return revised.as_unknown(Stop(Cause.HORIZON, reason, since))
+        return revised.as_unknown(Stop(Cause.HORIZON, reason, safeguard))
 
     def _confirmed(self, walk: Walk, loop_start: int | None, is_trapped: bool = False) -> Verdict | None:
         name = self._verdict.property

@@ -9,9 +9,8 @@ The walks are a sample: they can overturn a verdict, but prove none. They are se
 clock, so the result is the same on every machine.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 from itertools import islice
 from math import inf
@@ -23,12 +22,18 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
-from conclave.checking.beyond.chance import without_unsupported_chances
 from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.sample import WALKS, Sample, WalkReport, walks_key
 from conclave.checking.beyond.wider_bounds import is_spurious, numbers_of_bounds
+from conclave.checking.decision import decide
+from conclave.checking.evidence import (
+    Answer,
+    Carries,
+    Doubt,
+    Evidence,
+)
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
 from conclave.checking.lifted.named_numbers import Named, raised
 from conclave.checking.lifted.schedules import Scheduler
@@ -40,7 +45,8 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state, has_within
@@ -97,22 +103,24 @@ class _Obstacle(Exception):
     """No walk can be taken. The message says why."""
 
 
-def look_beyond(result: Run, sample: Sample, counted: Counted, background: Background) -> Run:
-    """Return ``result`` with other verdicts for the properties of the sample that fail beyond the horizon."""
+def look_beyond(result: Run, sample: Sample, counted: Counted, background: Background) -> Iterator[Evidence]:
+    """Yield the runs beyond the horizon in which properties of the sample fail."""
     try:
         search = _searched(result.model, sample, counted, background)
     except _Obstacle as obstacle:
-        return _untested(result, str(obstacle))
+        yield f"no run beyond the horizon of the model was tried, since {obstacle}; check it with wider bounds, too"
+        return
 
     for verdict in result.verdicts:
         if verdict.cause is Cause.HORIZON and verdict.trace is not None:
             search.continue_run(verdict.property, verdict.trace)
-    verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
-    revised = replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
-    return _unless_hidden(revised, search, sample)
+    answers = [Answer(search.revise(verdict), Carries.RUNS | Carries.DOUBTS) for verdict in result.verdicts]
+    yield from answers
+    yield from search.notes
+    yield from _hidden_violations(decide(result, answers), search, sample)
 
 
-def _unless_hidden(result: Run, search: "_Search", sample: Sample) -> Run:
+def _hidden_violations(result: Run, search: "_Search", sample: Sample) -> Iterator[Doubt]:
     """A spurious violation hides the later ones of its run, so walk again with bounds that put it off."""
     model = result.model
     names = [v.property for v in result.verdicts if v.outcome is Outcome.HOLDS and search.relied_on(v.property)]
@@ -121,21 +129,20 @@ def _unless_hidden(result: Run, search: "_Search", sample: Sample) -> Run:
     sample = sample._replace(names=tuple(names), ranges=search.ranges)
     with raised(model, numbers, amount) as wider:
         if wider is model:
-            return result
+            return
         try:
             refuted = _searched(wider, sample, Counted(), Background()).refuted
         except _Obstacle:
-            return result
+            return
     values = " ".join(sorted({f"{one.name}={wider.parameters.get(one.name, one.value + amount)}" for one in numbers}))
     reason = f"no violation up to the horizon, but a run with wider bounds may violate it; check it with {values}"
-    return withheld(result, Stop(Cause.HORIZON, reason, since="0.9.0"), lambda verdict: verdict.property in refuted)
+    yield Doubt(refuted, Stop(Cause.HORIZON, reason, Safeguard.HIDDEN_VIOLATION))
 
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
     """Like ``look_beyond``, for verdicts that come from no plan, and so from no counted copy."""
     sample = Sample(tuple(names), {}, is_brief=not has_within(result.model))
-    revised = look_beyond(result, sample, Counted(), Background())
-    return without_unsupported_chances(revised, Counted())
+    return decide(result, look_beyond(result, sample, Counted(), Background()))
 
 
 def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
@@ -228,11 +235,6 @@ def _lifted(model: Model, sample: Sample) -> Model:
     if lifted is None:
         raise _Obstacle("its types have no room for larger numbers")
     return lifted
-
-
-def _untested(result: Run, obstacle: str) -> Run:
-    note = f"no run beyond the horizon of the model was tried, since {obstacle}; check it with wider bounds, too"
-    return replace(result, notes=(*result.notes, note))
 
 
 class _Search:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -10,53 +10,67 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.checking.asking.background import Background, Job
 from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
-from conclave.checking.asking.unknown import remedy_for, with_memory_note
+from conclave.checking.asking.search import Check
+from conclave.checking.asking.unknown import memory_note, remedy_for
 from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
+from conclave.checking.decision import decide
+from conclave.checking.evidence import (
+    CutShort,
+    Doubt,
+    Evidence,
+    LookedBeyond,
+)
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted
 
 
-def may_look_beyond(request: Request) -> bool:
-    """Only a model with rules of its own can be lifted."""
-    return not request.is_bounded and Traits.of(request.model).has_editable_rules
+def beyond_horizon(check: Check) -> Iterator[Evidence]:
+    return _look_beyond(check.request, check.result, check.background, is_brief=False)
 
 
 def revise_beyond_horizon(
     request: Request, result: Run, background: Background | None = None, is_brief: bool = False
 ) -> Run:
-    """Test what holds up to the horizon on runs beyond it. ``is_brief``: an earlier question allows a brief sample."""
-    names = _names_to_test(request, result)
-    if not names or not may_look_beyond(request):
-        return result
-    background = background or Background()
-    marked = replace(result, looked_beyond=result.looked_beyond.union(names))
-    return _look_beyond(request, marked, names, background, is_brief)
+    """The same question about another search. ``is_brief``: an earlier question allows a brief sample."""
+    return decide(result, _look_beyond(request, result, background or Background(), is_brief))
 
 
-def start_first_walks(request: Request, background: Background) -> None:
+def _may_look_beyond(request: Request) -> bool:
+    """Only a model with rules of its own can be lifted."""
+    return not request.is_bounded and Traits.of(request.model).has_editable_rules
+
+
+def start_first_walks(check: Check) -> None:
     """Take the walks beside the first question, if the model is likely to reach a ``within``."""
+    request = check.request
     model = request.model
+    if not _may_look_beyond(request) or check.engine in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
+        return
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
     # For LTL the counted copy comes first, and may leave nothing to sample.
     if has_within(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
-        _start_walks(request, background)
+        _start_walks(request, check.background)
 
 
-def start_walks_with_counters(request: Request, of_states: Run, background: Background) -> None:
+def start_walks_with_counters(check: Check, of_states: Run) -> None:
     """Take the walks beside the temporal properties. Only the states tell whether counters reach their spread."""
+    request = check.request
+    if not _may_look_beyond(request):
+        return
     is_at_spread = not has_within(request.model) and any(map(_ends_at_horizon, of_states.verdicts))
     if is_at_spread and request.selection.temporal and not of_states.violated:
-        _start_walks(replace(request, model=of_states.model), background)
+        _start_walks(replace(request, model=of_states.model), check.background)
 
 
 def _start_walks(request: Request, background: Background) -> None:
@@ -95,34 +109,43 @@ def _names_to_test(request: Request, result: Run) -> list[str]:
     return [name for name in names if name not in result.looked_beyond]
 
 
-def _look_beyond(request: Request, result: Run, names: list[str], background: Background, is_brief: bool) -> Run:
-    from conclave.checking.beyond.chance import without_unsupported_chances
-    from conclave.checking.beyond.counting import with_counted_verdicts
+def _look_beyond(request: Request, result: Run, background: Background, is_brief: bool) -> Iterator[Evidence]:
+    names = _names_to_test(request, result)
+    if not names or not _may_look_beyond(request):
+        return
+    from conclave.checking.beyond.counting import counted_evidence
 
     counted = _check_counted(request, result, names, background)
-    is_cut_short = result.is_cut_short or counted.is_cut_short or request.deadline.remaining == 0
-    result = replace(result, interrupted=result.interrupted or counted.is_interrupted, is_cut_short=is_cut_short)
+    if counted.is_cut_short or counted.is_interrupted or request.deadline.remaining == 0:
+        yield CutShort(counted.is_interrupted)
     if counted.lacked_memory:
-        result = with_memory_note(result, request, "the search beyond the horizon")
+        yield memory_note(request, "the search beyond the horizon")
 
+    walked: list[Evidence] = []
     if unproved := [name for name in names if name not in counted.proved]:
         from conclave.checking.beyond.look import look_beyond
 
         is_covered = {*unproved} <= {*counted.holding, *counted.counterexamples}
         sample = _sample(request, result, unproved, counted, is_brief or is_covered)
-        limit = Deadline(GRACE_SECONDS) if result.interrupted else with_grace(request.deadline)
+        is_interrupted = result.interrupted or counted.is_interrupted
+        limit = Deadline(GRACE_SECONDS) if is_interrupted else with_grace(request.deadline)
         try:
             with interruptible(limit):
-                result = look_beyond(result, sample, counted, background)
+                walked += look_beyond(result, sample, counted, background)
         except GaveUp as problem:
-            result = _untested(result, names, problem.cause)
-            return replace(result, interrupted=result.interrupted or limit.is_interrupted)
-    return with_counted_verdicts(without_unsupported_chances(result, counted), counted)
+            yield from (
+                LookedBeyond(names, {}),
+                _untested(result, names, problem.cause),
+                CutShort(limit.is_interrupted),
+            )
+            return
+    yield from walked
+    yield from counted_evidence(decide(result, walked), names, counted)
 
 
-def _untested(result: Run, names: Collection[str], cause: Cause) -> Run:
-    stop = Stop(cause, f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(cause)}")
-    return withheld(result, stop, lambda verdict: verdict.property in names and verdict.outcome is Outcome.HOLDS)
+def _untested(result: Run, names: Collection[str], cause: Cause) -> Doubt:
+    reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(cause)}"
+    return Doubt([v.property for v in result.verdicts if v.property in names and v.is_proof], Stop(cause, reason))
 
 
 def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:

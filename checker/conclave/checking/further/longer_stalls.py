@@ -4,20 +4,19 @@ Silent runs (``situations.py``) tell the length of a plain count in a model of a
 search is repeated with twice the stall while a number takes new values; in a small model, while anything does.
 """
 
-from dataclasses import replace
-
-from conclave.base.deadline import GaveUp, Interrupted, time_limit
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.questions import with_more_patience
+from conclave.checking.asking.log import asking
+from conclave.checking.asking.search import Check
+from conclave.checking.decision import carries_over
+from conclave.checking.evidence import Carries, Doubt, Evidence, Variant, if_cut_short
+from conclave.checking.questions import has_default_stall, with_more_patience
+from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.requests.forecast import Budget
-from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import Outcome, Run, StallTest, Verdict
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Run, StallTest, Stop
 
 _MAX_STATES = 500_000
 _FEW_STATES = 100_000
@@ -26,52 +25,58 @@ _MAX_DOUBLINGS = 4
 """A count that decides nothing, such as a statistic, takes new values with every stall."""
 
 
-def rests_on_stall(verdict: Verdict) -> bool:
-    return verdict.is_proof and verdict.extent.method is not Method.EVERY_N
+@asking("length of a stall")
+def longer_stall(check: Check) -> Model | list[Evidence]:
+    """Return the model with which the check has to begin again, or else what is known of the present stall."""
+    found = check.result
+    names = [proof.property for proof in check.proofs if rests_on_timing(proof)]
+    if not has_default_stall(check.request.model) or check.request.selection.names.isdisjoint(names):
+        return []
+    if _test_of(found) is None:
+        found = check.explore(found.model, [NO_MODEL_ERROR.name], _MAX_STATES)
+    test = _test_of(found)
+    if test is None:
+        return _untested(names, found)
+    if test.missing:
+        return with_more_patience(found.model, test.missing)
+    return _double(check, names, found, test) if test.may_count else []
 
 
-def with_longer_stall(request: Request, result: Run, ask: Ask) -> Model | None:
-    """Return the model with the stall that the check needs, unless it has that. Raise ``GaveUp`` if that stays open."""
-    names = [verdict.property for verdict in result.verdicts if rests_on_stall(verdict)]
-    if request.selection.names.isdisjoint(names):
-        return None
-    if _test_of(result) is None:
-        result = _search(request, result.model, [NO_MODEL_ERROR.name], ask, _MAX_STATES)
-    test = _test_of(result)
-    if test is not None and test.missing:
-        return with_more_patience(result.model, test.missing)
-
-    most = _MAX_STATES if result.violated else None  # a user with a counterexample should not wait long
+def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Model | list[Evidence]:
     earlier = StallTest(0, 0, 0, may_count=True)
     for _ in range(_MAX_DOUBLINGS):
-        if test is None or not test.may_count or result.figures is None:
-            break
         is_counting = test.extremes > earlier.extremes
-        if not is_counting and (test.situations <= earlier.situations or result.figures.states > _FEW_STATES):
+        if not is_counting and not (test.situations > earlier.situations and _is_small(check, found)):
             break
-        timing = timing_of(result.model)
+        timing = timing_of(found.model)
+        doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
+        is_worth_waiting = is_counting and not check.result.violated
         try:
-            doubled = with_more_patience(result.model, timing.longest_stall * timing.resolution)
-            result = _search(request, doubled, names, ask, most if is_counting else _MAX_STATES)
+            found = check.explore(doubled.model, names, None if is_worth_waiting else _MAX_STATES)
         except ModelMistake:  # its links may be too long to compile
             break
-        if any(v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) and v.overflow is None for v in result.verdicts):
-            return result.model
-        if is_counting and not result.is_complete and all(v.overflow is None for v in result.verdicts):
-            raise GaveUp("a longer stall has too many states")
+        if any(map(carries_over, doubled.answers(found))):
+            return found.model
+
+        further = _test_of(found)
+        if further is None or not found.is_complete:
+            is_full = any(verdict.overflow for verdict in found.verdicts)  # the author has chosen that size
+            return _untested(names, found) if is_counting and not is_full else [*if_cut_short(found)]
         earlier = test
-        test = _test_of(result)
-    return None
+        test = further
+    return []
 
 
-def _search(request: Request, model: Model, names: list[str], ask: Ask, max_states: int | None) -> Run:
-    question = replace(follow_up(request, model, names, max_states), budget=Budget(has_many_states=True))
-    with time_limit(request.deadline):
-        found = ask(question, EXPLORER)
-    request.deadline.check_time()
-    if found.interrupted:
-        raise Interrupted("interrupted")
-    return found
+def _is_small(check: Check, found: Run) -> bool:
+    """A search that skips messages has been long, however few states it counts."""
+    is_few = found.figures is not None and found.figures.states <= _FEW_STATES
+    return is_few and not check.request.budget.drops_messages
+
+
+def _untested(names: list[str], found: Run) -> list[Evidence]:
+    cause = next((verdict.cause for verdict in found.verdicts if verdict.lacked_resources), None)
+    reason = "no violation with the default stall, but the search for a longer one did not end; give longest_stall="
+    return [Doubt(names, Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.SHORT_STALL)), *if_cut_short(found)]
 
 
 def _test_of(result: Run) -> StallTest | None:

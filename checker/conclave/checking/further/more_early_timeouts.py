@@ -7,23 +7,32 @@ beyond its limit.
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
-from enum import Enum, auto
 
-from conclave.base.deadline import Cause, GaveUp, Interrupted, OutOfTime, time_limit
+from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
-from conclave.checking.asking.unknown import ran_out_of_memory, remedy_for, with_memory_note
+from conclave.checking.asking.follow_up import as_search, follow_up, with_sizes_of
+from conclave.checking.asking.search import Check, obstacle_of, sample, search
+from conclave.checking.asking.unknown import memory_note, ran_out_of_memory, remedy_for
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.beyond.sample import Sample
+from conclave.checking.decision import carries_over, has_run
+from conclave.checking.evidence import (
+    Carries,
+    Doubt,
+    Evidence,
+    Unreached,
+    Variant,
+    if_cut_short,
+)
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
 from conclave.checking.timing.assumptions import notes_on_first_budget
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 _MAX_STATES = 1_000_000
 """A second or two, which a larger model loses. With a third, ``benchmarks/drafts/vote.py crashes=1`` covers less."""
@@ -41,24 +50,9 @@ _SAMPLED = "runs with more early timeouts were sampled"
 _TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
 
 
-class _Finding(Enum):
-    """What a verdict says about the runs of its budget. More early timeouts only add runs."""
-
-    RUN = auto()
-    """A counterexample, a witness or a model error. It stands with any larger budget."""
-    NO_RUN = auto()
-    UNDECIDED = auto()
-
-
-def _finding(request: Request, verdict: Verdict) -> _Finding:
-    if verdict.outcome is Outcome.UNKNOWN:
-        return _Finding.UNDECIDED
-    without_run = Outcome.VIOLATED if verdict.property in _witnesses(request) else Outcome.HOLDS
-    return _Finding.NO_RUN if verdict.outcome is without_run else _Finding.RUN
-
-
-def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Background) -> None:
+def start_any_timing(check: Check, of_states: Run) -> None:
     """Begin the first search ahead of its turn, on the guess that the temporal properties will hold."""
+    request = check.request
     names = [verdict.property for verdict in of_states.verdicts if _needs_search(request, of_states, verdict)]
     if _has_few_states(of_states):
         names += [prop.name for prop, _ in request.selection.temporal]
@@ -67,33 +61,19 @@ def start_any_timing(request: Request, of_states: Run, ask: Ask, background: Bac
         return
 
     model = with_sizes_of(of_states.model, questions[0].model)
-    background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), ask)
+    check.background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), check.ask)
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.checking.beyond.look import start_compiled_runs
 
-        start_compiled_runs(model, Sample(tuple(names), {}, is_brief=False), background)
+        start_compiled_runs(model, Sample(tuple(names), {}, is_brief=False), check.background)
 
 
-def check_more_early_timeouts(
-    request: Request, result: Run, ask: Ask, background: Background
-) -> tuple[Run, dict[str, int]]:
-    """Return the revised result, and for each property that it has checked again the budget that is covered."""
-    result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
-    if not further_questions(request.model, request.is_bounded):
-        return result, {}
-
-    search = _Search(request, result, ask, background)
-    try:
-        search.run()
-    except GaveUp as problem:
-        return search.stopped_result(problem.cause), search.covered
-    return search.result(), search.covered
-
-
-def _with_unknown_witness(result: Run, name: str, budget: int) -> Run:
-    runs = f"no run with at most {plural(budget, 'early timeout')}"
-    stop = Stop(Cause.INCONCLUSIVE, f"{runs} reaches such a state, but one with more may; give early_timeouts=")
-    return withheld(result, stop, lambda verdict: verdict.property == name)
+def more_early_timeouts(check: Check) -> Iterator[Evidence]:
+    """Also note in ``check`` which budget is covered for each property."""
+    if timing_of(check.request.model).has_timeouts:
+        yield from notes_on_first_budget(check.result)
+        if further_questions(check.request.model, check.request.is_bounded):
+            yield from _Search(check).evidence()
 
 
 def _witnesses(request: Request) -> set[str]:
@@ -114,7 +94,7 @@ def _is_about_states(request: Request, name: str) -> bool:
 
 def _needs_search(request: Request, first: Run, verdict: Verdict) -> bool:
     """Return whether more early timeouts may overturn a verdict. A proof for every n is about any timing already."""
-    if _finding(request, verdict) is not _Finding.NO_RUN or verdict.extent.method is Method.EVERY_N:
+    if verdict.outcome is Outcome.UNKNOWN or has_run(verdict) or verdict.extent.method is Method.EVERY_N:
         return False
     if _is_temporal(request, verdict.property):
         return _has_few_states(first)
@@ -136,64 +116,57 @@ def _may_fit(first: Run, budget: int) -> bool:
 class _Search:
     """The searches with larger budgets. ``_open`` has the properties that hold so far, but not under any timing."""
 
-    def __init__(self, request: Request, first: Run, ask: Ask, background: Background) -> None:
-        self._request = request
-        self._first = first
-        self._ask_engine = ask
-        self._background = background
-        self._sized = first.model
-        self._open = [verdict.property for verdict in first.verdicts if _needs_search(request, first, verdict)]
+    def __init__(self, check: Check) -> None:
+        self._check = check
+        self._request = check.request
+        self._first = check.result
+        self._sized = check.result.model
+        self._open = [v.property for v in self._first.verdicts if _needs_search(self._request, self._first, v)]
         self._obstacle = _TOO_LARGE
         """The note on why the open properties were only sampled."""
-        self._decided: dict[str, Verdict] = {}
-        self.covered = dict.fromkeys(self._open, FIRST_BUDGET)
-        self._is_cut_short = first.is_cut_short
-        self._lacked_memory = False
-        self._complete: dict[int, Run] = {FIRST_BUDGET: first}
-        """The searches that have ended, by their budgets."""
+        self._covered = check.early_timeouts
+        self._covered.update(dict.fromkeys(self._open, FIRST_BUDGET))
 
-    def run(self) -> None:
-        """Raise ``GaveUp`` if not even the sample is taken."""
-        if self._first.interrupted:
-            raise Interrupted("interrupted")
-
-        *searches, sample = further_questions(self._request.model)
+    def evidence(self) -> Iterator[Evidence]:
+        *questions, unlimited = further_questions(self._request.model)
         limited = as_search(self._request)
-        try:
-            for question in self._worthwhile(*searches):
-                self._ask(question, self._request_for(question, limited, self._open))
-        except OutOfTime:  # the verdicts then name a smaller bound
-            self._is_cut_short = True
+        searches = {FIRST_BUDGET: self._first}
+        for question in self._worthwhile(*questions):
+            if any(found.interrupted for found in searches.values()):
+                break
+            searches[question.budget] = search(self._explore, self._request_for(question, limited, self._open))
+            yield from self._take(question, searches[question.budget])
 
+        if complete := [budget for budget, found in searches.items() if found.is_complete]:
+            yield Unreached(searches[UNLIMITED if UNLIMITED in complete else max(complete)].unreached)
+        if any(found.interrupted for found in searches.values()):
+            yield self._untried(Cause.INTERRUPT)
+        else:
+            yield from self._sample(unlimited)
+        if any(ran_out_of_memory(found) for found in searches.values() if found is not self._first):
+            yield memory_note(self._request, "the search with more early timeouts")
+
+    def _sample(self, question: TimingQuestion) -> Iterator[Evidence]:
         self._open = [name for name in self._open if not _is_temporal(self._request, name)]
         undecided = [verdict.property for verdict in self._first.verdicts if _needs_sample(self._request, verdict)]
-        if names := [*self._open, *undecided]:
-            self._ask(sample, as_sample(self._request_for(sample, self._request, names)))
+        if not self._open and not undecided:
+            return
+        found = sample(self._check.ask, self._request_for(question, self._request, [*self._open, *undecided]))
+        yield from self._take(question, found)
+        if cause := obstacle_of(found):
+            yield self._untried(cause)
+            return
 
-    def result(self) -> Run:
-        result = self._revised()
         for name in _witnesses(self._request).intersection(self._open):
-            result = _with_unknown_witness(result, name, self.covered[name])
+            runs = f"no run with at most {plural(self._covered[name], 'early timeout')}"
+            reason = f"{runs} reaches such a state, but one with more may; give early_timeouts="
+            yield Doubt([name], Stop(Cause.INCONCLUSIVE, reason))
         if self._open and self._obstacle:
-            result = replace(result, notes=(*result.notes, self._obstacle))
-        if self._lacked_memory:
-            result = with_memory_note(result, self._request, "the search with more early timeouts")
-        return result
+            yield self._obstacle
 
-    def stopped_result(self, cause: Cause) -> Run:
+    def _untried(self, cause: Cause) -> Doubt:
         reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(cause)}"
-        stop = Stop(cause, f"{reason}, or write early_timeouts=1")
-        result = withheld(self._revised(), stop, lambda verdict: verdict.property in self._open)
-        return replace(result, interrupted=result.interrupted or cause is Cause.INTERRUPT)
-
-    def _revised(self) -> Run:
-        first = self._first
-        verdicts = [self._decided.get(verdict.property, verdict) for verdict in first.verdicts]
-        # A model error is reported even if it was not asked for.
-        asked = {verdict.property for verdict in verdicts}
-        errors = [v for v in self._decided.values() if v.property not in asked and v.trace is not None]
-        unreached = self._complete.get(UNLIMITED, self._complete[max(self._complete)]).unreached
-        return replace(first, verdicts=(*errors, *verdicts), unreached=unreached, is_cut_short=self._is_cut_short)
+        return Doubt(self._open, Stop(cause, f"{reason}, or write early_timeouts=1"))
 
     def _worthwhile(
         self, unlimited: TimingQuestion, three: TimingQuestion, two: TimingQuestion
@@ -213,53 +186,35 @@ class _Search:
             yield three
 
     def _is_any_open_at(self, budget: int) -> bool:
-        return any(self.covered[name] == budget for name in self._open)
+        return any(self._covered[name] == budget for name in self._open)
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_sizes_of(self._sized, question.model), names, _MAX_STATES)
         return replace(request, on_progress=limits.on_progress, budget=limits.budget)
 
-    def _answer(self, question: TimingQuestion, request: Request) -> Run:
-        if question.is_sample:
-            return self._ask_engine(request, question.engine)
-        found = self._background.search(request, self._ask_engine)
+    def _explore(self, request: Request, _: str) -> Run:
+        # A proof counts only after the look beyond its horizon, so no partial result may stand in for it.
+        found = self._check.background.search(replace(request, on_partial_result=None), self._check.ask)
         if not found.is_unbounded:
             self._sized = found.model
 
         # What holds in the counted copy does not depend on how large the numbers are, only on how far apart.
         is_brief = not request.selection.temporal and {*request.properties} <= self._first.holding_with_counters.keys()
-        return revise_beyond_horizon(request, found, self._background, is_brief)
+        return revise_beyond_horizon(request, found, self._check.background, is_brief)
 
-    def _ask(self, question: TimingQuestion, request: Request) -> None:
-        deadline = request.deadline
-        deadline.check_time()
-        with time_limit(deadline):
-            found = self._answer(question, request)
-        self._is_cut_short |= found.lacked_resources
-        self._lacked_memory |= ran_out_of_memory(found)
-        if found.is_complete:
-            self._complete[question.budget] = found
-        for verdict in found.verdicts:
-            self._take(verdict, question.budget)
-        if self._open and deadline.remaining == 0:
-            raise OutOfTime.after(deadline)
-        if found.interrupted and deadline.remaining != 0:
-            raise Interrupted("interrupted")
-
-    def _take(self, verdict: Verdict, budget: int) -> None:
-        name = verdict.property
-        if verdict.overflow is not None:
-            # Without a bound, the links of a model may fill faster than they empty. That is no error of the algorithm.
-            if not verdict.overflow.size.is_open:
+    def _take(self, question: TimingQuestion, found: Run) -> Iterator[Evidence]:
+        yield from if_cut_short(found)
+        for answer in Variant(question.model, Carries.RUNS | Carries.PROOFS).answers(found):
+            verdict = answer.verdict
+            name = verdict.property
+            if verdict.overflow is not None and not verdict.overflow.size.is_open:
                 self._obstacle = f"{_SAMPLED}, since in some of them {verdict.reason}"
-            return
-        if verdict.outcome is Outcome.MODEL_ERROR:
-            self._obstacle = ""
+            if not carries_over(answer) or not (has_run(verdict) or name in self._open):
+                continue
 
-        finding = _finding(self._request, verdict)
-        if finding is _Finding.UNDECIDED or (finding is _Finding.NO_RUN and name not in self._open):
-            return
-        self._decided[name] = verdict
-        self.covered[name] = budget
-        if name in self._open and (finding is _Finding.RUN or budget == UNLIMITED):
-            self._open.remove(name)
+            yield answer
+            self._covered[name] = question.budget
+            if verdict.outcome is Outcome.MODEL_ERROR:
+                self._obstacle = ""
+            if name in self._open and (has_run(verdict) or question.budget == UNLIMITED):
+                self._open.remove(name)

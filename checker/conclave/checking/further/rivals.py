@@ -3,22 +3,32 @@
 A violation replaces the verdict. A *holds* keeps its scope and its states, and a note says what else was covered.
 """
 
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.deadline import GaveUp, Interrupted, OutOfTime, time_limit
+from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import follow_up, with_sizes_of
+from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
 from conclave.checking.asking.unknown import remedy_for
+from conclave.checking.decision import carries_over
+from conclave.checking.evidence import (
+    Carries,
+    CutShort,
+    Doubt,
+    Evidence,
+    Variant,
+)
+from conclave.checking.questions import asks_about_rivals
 from conclave.language.data.sizes import open_sizes
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import SIMULATE
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace_text import join_with_and
 
 _MAX_STATES = 500_000
@@ -28,97 +38,74 @@ The search is not skipped if it cannot end, since its first levels have violatio
 """
 
 
-def start_rivals(request: Request, ask: Ask, background: Background) -> None:
+def start_rivals(check: Check) -> None:
     """Search beside the first question. Only open sizes would have to wait for its answer."""
-    rivals = _with_rivals(request.model)
-    if rivals is not None and not open_sizes(rivals):
-        background.start_search(follow_up(request, rivals, _invariants(request), _MAX_STATES), partial(_search, ask))
+    rivals = _with_rivals(check.request)
+    if rivals is not None and not open_sizes(rivals.model) and check.engine != SIMULATE:
+        question = follow_up(check.request, rivals.model, _invariants(check.request), _MAX_STATES)
+        check.background.start_search(question, partial(search_or_sample, check.ask))
 
 
-def check_with_rivals(request: Request, result: Run, ask: Ask, background: Background) -> Run:
-    model = request.model
-    rivals = _with_rivals(model)
-    names = [v.property for v in result.verdicts if v.is_proof and v.property in _invariants(request)]
+def competing_candidates(check: Check) -> Iterator[Evidence]:
+    request = check.request
+    rivals = _with_rivals(request)
+    names = [proof.property for proof in check.proofs if proof.property in _invariants(request)]
     if not names or rivals is None:
-        return result
+        return
 
-    competing = f"competing candidates ({_timing(rivals)})"
-    question = follow_up(request, with_sizes_of(result.model, rivals), names, _MAX_STATES)
-    question = replace(question, on_progress=request.on_progress, budget=request.budget)
+    competing = f"competing candidates ({_timing(rivals.model)})"
     try:
-        if result.interrupted:
-            raise Interrupted("interrupted")
-        found = background.search(question, partial(_search, ask))
-        if found.figures is not None:  # in the background, a violation of another invariant may have ended the work
-            found = _sample_unless_decided(question, found, ask)
+        found = _search(check, rivals.model, names)
     except GaveUp as problem:
-        reason = f"{competing} were not tried; {remedy_for(problem.cause)}, or write {_timing(model)}"
-        result = replace(result, interrupted=isinstance(problem, Interrupted))
-        return withheld(result, Stop(problem.cause, reason), lambda verdict: verdict.property in names)
+        yield from _untried(check, names, competing, problem.cause)
+        return
 
-    failures = _failures(found)
-    if failures:
+    yield from rivals.answers(found)
+    if any(map(carries_over, rivals.answers(found))):
         effect = f"violate {join_with_and(found.violated)}" if found.violated else "lead to the model error"
-        note = f"{competing} {effect}; {_timing(model)} stops checking such runs"
+        yield f"{competing} {effect}; {_timing(request.model)} stops checking such runs"
     elif found.holds:
-        note = f"with {competing}, the invariants hold too"
-        note += ", up to the horizon" if any(verdict.horizon for verdict in found.verdicts) else ""
-    elif _has_error(found):
-        note = f"{competing} are not covered: they lead to a model error, which that parameter shows"
+        limit = ", up to the horizon" if any(verdict.horizon for verdict in found.verdicts) else ""
+        yield f"with {competing}, the invariants hold too{limit}"
+    elif cause := obstacle_of(found):
+        yield from _untried(check, names, competing, cause)
+    elif any(verdict.overflow for verdict in found.verdicts):
+        yield f"{competing} are not covered: they lead to a model error, which that parameter shows"
     else:
-        note = f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
-    verdicts = {verdict.property: verdict for verdict in result.verdicts} | failures
-    is_cut_short = result.is_cut_short or not (found.holds or failures)
-    return replace(result, verdicts=tuple(verdicts.values()), notes=(*result.notes, note), is_cut_short=is_cut_short)
+        yield f"{competing} were only sampled for the invariants; give that parameter to check all such runs"
+        if request.deadline.seconds is not None:
+            yield CutShort()
 
 
-def _with_rivals(model: Model) -> Model | None:
-    with suppress(UsageError):  # a subclass may rule these values out
-        return type(model)(**{**model.parameters, **rival_timing(model)})
+def _search(check: Check, model: Model, names: list[str]) -> Run:
+    """Raise ``GaveUp`` after an interrupt, or if the background does not answer in time."""
+    request = check.request
+    if check.result.interrupted:
+        raise Interrupted("interrupted")
+    question = follow_up(request, with_sizes_of(check.result.model, model), names, _MAX_STATES)
+    question = replace(question, on_progress=request.on_progress, budget=request.budget)
+    found = check.background.search(question, partial(search_or_sample, check.ask))
+    # In the background, a violation of another invariant may have ended the work.
+    return found if found.figures is None else sample_unless_decided(check.ask, question, found)
+
+
+def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> Iterator[Evidence]:
+    reason = f"{competing} were not tried; {remedy_for(cause)}, or write {_timing(check.request.model)}"
+    yield Doubt(names, Stop(cause, reason))
+    yield CutShort(cause is Cause.INTERRUPT)
+
+
+def _with_rivals(request: Request) -> Variant | None:
+    model = request.model
+    if asks_about_rivals(request):
+        with suppress(UsageError):  # a subclass may rule these values out
+            return Variant(type(model)(**{**model.parameters, **rival_timing(model)}), Carries.RUNS)
     return None
 
 
 def _invariants(request: Request) -> list[str]:
     always = (prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and not prop.is_witness)
     return [NO_MODEL_ERROR.name, *(prop.name for prop in always)]
-
-
-def _search(ask: Ask, request: Request, engine: str) -> Run:
-    """Explore, and sample if that does not end. Raise ``GaveUp`` if not even the sample is taken."""
-    try:
-        explored = _ask_in_time(as_search(request), engine, ask)
-    except OutOfTime:
-        return _ask_in_time(as_sample(request), SIMULATE, ask)
-    return _sample_unless_decided(request, explored, ask)
-
-
-def _sample_unless_decided(request: Request, explored: Run, ask: Ask) -> Run:
-    if explored.holds or _failures(explored):
-        return explored
-    sized = replace(request, model=with_sizes_of(explored.model, request.model))
-    return _ask_in_time(as_sample(sized), SIMULATE, ask)
-
-
-def _ask_in_time(request: Request, engine: str, ask: Ask) -> Run:
-    deadline = request.deadline
-    deadline.check_time()
-    with time_limit(deadline):
-        found = ask(request, engine)
-    if not _failures(found):
-        deadline.check_time()
-        if found.interrupted:
-            raise Interrupted("interrupted")
-    return found
-
-
-def _failures(result: Run) -> dict[str, Verdict]:
-    """A failed assertion counts. An overflow does not, since the sizes were chosen for synchronous runs."""
-    errors = (verdict for verdict in result.verdicts if verdict.outcome is Outcome.MODEL_ERROR)
-    return result.violated | {verdict.property: verdict for verdict in errors if verdict.overflow is None}
-
-
-def _has_error(result: Run) -> bool:
-    return any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
 
 
 def _timing(model: Model) -> str:

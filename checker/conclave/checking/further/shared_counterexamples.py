@@ -3,23 +3,29 @@
 A run that ends without agreement also violates recovery, even if the model has too many states for its graph.
 """
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import (
+    Answer,
+    Carries,
+    Evidence,
+)
 from conclave.language.formulas.formula import is_ctl
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Verdict
 
 
-def share_counterexamples(request: Request, result: Run) -> Run:
-    names = [verdict.property for verdict in result.verdicts if _is_open(verdict)]
-    refuted = {verdict.property: verdict for verdict in refutations(request, names, result.violated.values())}
-    return replace(result, verdicts=tuple(refuted.get(verdict.property, verdict) for verdict in result.verdicts))
+def shared_counterexamples(check: Check) -> Iterator[Evidence]:
+    names = [verdict.property for verdict in check.result.verdicts if _is_open(verdict)]
+    for verdict in refutations(check.request, names, check.result.violated.values()):
+        yield Answer(verdict, Carries.RUNS)
 
 
 def refutations(request: Request, names: Collection[str], violations: Iterable[Verdict]) -> list[Verdict]:

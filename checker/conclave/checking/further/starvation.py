@@ -1,26 +1,30 @@
 """Withholds the verdicts that a starved timeout puts in doubt; see ``semantics/traces/starved_timeouts.py``."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
-from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.follow_up import Ask, follow_up, with_grace, with_sizes_of
-from conclave.checking.asking.unknown import starved
+from conclave.checking.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_sizes_of
+from conclave.checking.asking.search import Check, search
+from conclave.checking.asking.unknown import starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
+from conclave.checking.questions import further_questions
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Pace
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
-from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method, belongs_to_environment
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, describe_starvation
@@ -31,48 +35,48 @@ NONE_STARVES = Assumption(
 )
 
 _MAX_STATES = 300_000
-"""A second or two with the state graph. A larger model is sampled, and its verdicts name ``NONE_STARVES``."""
+"""A second or two with the state graph. A larger model is sampled first, and then given to all engines."""
 _RUNS = 500
 """Each run is searched for a loop, which costs far more than taking it."""
 
 
-def without_starving_loops(result: Run) -> Run:
-    """A loop in which a timeout never expires is no counterexample, whichever engine has found it."""
+def starved_timeouts(check: Check) -> Iterator[Evidence]:
+    """Doubt the verdicts about all runs if a timeout can starve, since what follows it is missing from them."""
+    request = check.request
+    result = check.result
+    if not timing_of(request.model).has_timeouts:
+        return
+    for name, violation in result.violated.items():
+        if reason := describe_starvation(violation.trace):  # such a loop is no counterexample
+            yield Doubt([name], Stop(Cause.INCONCLUSIVE, reason))
 
-    def judged(verdict: Verdict) -> Verdict:
-        is_refuted = verdict.outcome is Outcome.VIOLATED
-        return starved(verdict) if is_refuted and describe_starvation(verdict.trace) else verdict
-
-    return replace(result, verdicts=tuple(map(judged, result.verdicts)))
-
-
-def withhold_if_starved(request: Request, result: Run, covered: Mapping[str, int], ask: Ask) -> Run:
-    """Withhold the verdicts about all runs if a timeout can starve, since what follows it is missing from them.
-
-    covered: the budgets of early timeouts that are larger than the model's. Without a limit, no timeout has to wait.
-    """
     own = budget_of(request.model)
     assert own is not None
+    covered = check.early_timeouts
     budgets = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
-    budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}
+    budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}  # else no timeout has to wait
     proofs = proofs_against_starvation(request, result)
     if not budgets or (proofs and _covers_all_runs(request, result, proofs, max(budgets.values()))):
-        return result
+        return
 
     found = next((verdict for verdict in result.verdicts if describe_starvation(verdict.trace)), None)
     if found is None and not result.interrupted:
         budget = max(budgets.values())
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
-        found = _ask_about_starvation(request, result, budget, same, ask)
+        found = _ask_about_starvation(request, result, budget, same, check.ask)
 
     if found is not None and shows_starvation(found):
-        return replace(
-            result, verdicts=tuple(_doubted(v, found) if v.property in budgets else v for v in result.verdicts)
-        )
-    if found is not None and not is_unfinished(found):
-        return result
-    result = replace(result, is_cut_short=result.is_cut_short or found is None or found.lacked_resources)
-    return result.with_assumptions(lambda verdict: [NONE_STARVES] if verdict.property in budgets else [])
+        yield Doubt(budgets, Stop(Cause.INCONCLUSIVE, starvation_reason(found), Safeguard.STARVATION), found)
+    elif found is None or is_unfinished(found):
+        yield CutShort(found is not None and found.cause is Cause.INTERRUPT and request.deadline.remaining != 0)
+        yield from (Assumed(name, [NONE_STARVES]) for name in budgets)
+
+
+def starves_as_given(request: Request) -> bool:
+    """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
+    model = request.model
+    is_same = not further_questions(model, request.is_bounded)
+    return timing_of(model).has_timeouts and is_same and not fairness_for_starvation(model)
 
 
 def _ask_about_starvation(
@@ -85,29 +89,35 @@ def _ask_about_starvation(
         return _look_beyond(question, proofs[0], is_brief=is_counted)
     if result.starvation is not None:
         return _look_beyond(question, result.starvation, is_brief=False)
-    return search_starvation(question, lambda one, engine: revise_beyond_horizon(one, ask(one, engine)))
+    return search_starvation(question, partial(_ask_and_look, ask))
+
+
+def _ask_and_look(ask: Ask, request: Request, engine: str) -> Run:
+    return revise_beyond_horizon(request, ask(request, engine))
 
 
 def is_worth_asking_in_passing(result: Run) -> bool:
     """Return whether the explorer should look for a starved timeout while it has the states of ``result``."""
-    figures = result.figures
-    is_small = figures is not None and figures.complete and (figures.representatives or figures.states) <= _MAX_STATES
     is_needed = any(map(_is_about_all_runs, result.verdicts))
-    return is_small and is_needed and not result.interrupted and not result.lacked_resources
+    return result.is_complete and is_needed and not result.interrupted and not result.lacked_resources
 
 
 def search_starvation(request: Request, ask: Ask) -> Verdict | None:
-    """Search all runs for one that starves a timeout, or else a sample. Return None if the time ends."""
+    """Search all runs for one that starves a timeout. Return None if only a prover accepts the model."""
     name = NO_STARVED_TIMEOUT.name
     model = resized(request.model, {LASTING_FAULTS: 1}) if fairness_for_starvation(request.model) else request.model
-    search = follow_up(request, model, [name], _MAX_STATES)
-    search = replace(search, deadline=with_grace(request.deadline))
-    with suppress(GaveUp, MemoryError, ModelMistake), time_limit(search.deadline):  # a prover may accept a larger model
-        found = ask(search, EXPLORER).verdict(name)
+    question = follow_up(request, model, [name], request.max_states)
+    short = replace(question, max_states=_MAX_STATES, deadline=with_grace(request.deadline))
+    with suppress(ModelMistake):
+        found = search(ask, short).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
             return found
-        sampled = ask(replace(search, options={RUNS.name: _RUNS}), SIMULATE).verdict(name)
-        return sampled if shows_starvation(sampled) else found
+        sampled = search(ask, as_sample(question, _RUNS), SIMULATE).verdict(name)
+        if shows_starvation(sampled):
+            return sampled
+        if sampled.cause is Cause.INTERRUPT or request.max_states is not None:
+            return sampled
+        return search(ask, replace(question, on_progress=request.on_progress), AUTO).verdict(name)
     return None
 
 
@@ -124,12 +134,6 @@ def shows_starvation(found: Verdict) -> bool:
 
 def is_unfinished(found: Verdict) -> bool:
     return not found.is_final and found.cause is not Cause.HORIZON
-
-
-def _doubted(verdict: Verdict, found: Verdict) -> Verdict:
-    stop = Stop(Cause.INCONCLUSIVE, starved(found).reason, since="0.9.0")
-    shown = replace(verdict, trace=found.trace, beyond=found.beyond)
-    return shown.as_unknown(stop, keeps_trace=verdict.property != NO_MODEL_ERROR.name)  # its run would be an error
 
 
 def _is_about_all_runs(verdict: Verdict) -> bool:

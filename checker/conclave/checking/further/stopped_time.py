@@ -4,11 +4,16 @@ The compiler tells which steps a bound cuts off, and whether it reads a link. On
 timer from running out (``outrun_timers.py``), so the explorer is asked about the proofs of other engines, too.
 """
 
-from collections.abc import Callable
-from dataclasses import replace
+from collections.abc import Callable, Iterator
 
 from conclave.base.deadline import Cause
-from conclave.checking.asking.follow_up import Ask, ask_explorer
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import (
+    Assumed,
+    Doubt,
+    Evidence,
+    if_cut_short,
+)
 from conclave.checking.timing.urgency import has_clock
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -19,26 +24,33 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.limits import Limit, describe_bounds
 from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import Run, Stop, Verdict, withheld
+from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.trace_text import join_with_or
 
 
-def withhold_if_time_stops(request: Request, result: Run, ask: Ask) -> Run:
-    model = result.model
+def stopped_time(check: Check) -> Iterator[Evidence]:
+    request = check.request
+    result = check.result
+    if not has_clock(request.model):
+        return
     # The copy with counters covers more runs, perhaps all.
-    proofs = [result.holding_with_counters.get(v.property, v) for v in result.verdicts if v.is_proof]
-    if any(proof.outrun is None and may_outrun_timers(request, proof) for proof in proofs):
-        explored = ask_explorer(request, model, NO_MODEL_ERROR.name, ask)
+    proofs = [result.holding_with_counters.get(proof.property, proof) for proof in check.proofs]
+    outrun = {proof.property: proof.outrun for proof in proofs}
+    if untested := [proof.property for proof in proofs if proof.outrun is None and may_outrun_timers(request, proof)]:
+        found = check.explore(result.model, [NO_MODEL_ERROR.name])
+        explored = found.verdict(NO_MODEL_ERROR.name)
+        outrun |= dict.fromkeys(untested, explored.outrun)
+        yield from if_cut_short(found)
         if not explored.is_proof:
-            problem = "a bound may stop time, and only --bounded accepts that without all states"
-            unfinished = Stop(explored.cause or Cause.HORIZON, f"{problem}: {explored.reason}", since="0.10.0")
-            return withheld(result, unfinished, lambda verdict: may_outrun_timers(request, verdict))
-        proofs = [replace(proof, outrun=explored.outrun) if proof.horizon else proof for proof in proofs]
+            reason = f"a bound may stop time, and only --bounded accepts that without all states: {explored.reason}"
+            yield Doubt(untested, Stop(explored.cause or Cause.HORIZON, reason, Safeguard.STOPPED_TIME))
 
-    stops = {proof.property: stop for proof in proofs if (stop := _stop(request, proof))}
-    verdicts = tuple(v.as_unknown(stops[v.property]) if v.property in stops else v for v in result.verdicts)
-    return replace(result, verdicts=verdicts).with_assumptions(lambda proof: _short_delays(model, proof))
+    for proof in proofs:
+        if stop := _stop(request, proof, outrun[proof.property] or ()):
+            yield Doubt([proof.property], stop)
+    yield from (Assumed(proof.property, _short_delays(result.model, proof)) for proof in check.proofs)
 
 
 def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
@@ -71,14 +83,14 @@ def _urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], boo
     return [*dict.fromkeys(cut)]
 
 
-def _stop(request: Request, proof: Verdict) -> Stop | None:
+def _stop(request: Request, proof: Verdict, pairs: tuple[tuple[str, str], ...]) -> Stop | None:
     if request.is_bounded:
         return None
     if timing_of(request.model).has_durations and (delays := _short_delays(request.model, proof)):
         problem = _describe_short_delays([assumption.subject for assumption in delays])
         remedy = "remove that within, since latency and slow_links bound the links"
     else:
-        outrun = (pair for pair in proof.outrun or () if pair[1] != LEADER_WITHIN or proof.property == TIME_LIMIT)
+        outrun = (pair for pair in pairs if pair[1] != LEADER_WITHIN or proof.property == TIME_LIMIT)
         step, timer = next(outrun, ("", ""))
         if not step:
             return None
@@ -87,7 +99,7 @@ def _stop(request: Request, proof: Verdict) -> Stop | None:
         if not timer:
             problem = f"time stops when a bound cuts off {step}, which limits how long a fault can last"
             remedy = "let no number grow with each heartbeat"
-    return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", since="0.10.0")
+    return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", Safeguard.STOPPED_TIME)
 
 
 def _short_delays(model: Model, proof: Verdict) -> list[Assumption]:

@@ -14,18 +14,26 @@ from typing import NamedTuple
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.asking.background import Process
-from conclave.checking.asking.follow_up import as_search, follow_up
+from conclave.checking.asking.follow_up import Ask, as_search, follow_up
 from conclave.checking.asking.log import asking, new_entry
+from conclave.checking.evidence import (
+    Answer,
+    Carries,
+    CutShort,
+    Evidence,
+    Weaker,
+)
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
 from conclave.semantics.traces.starved_timeouts import describe_starvation
@@ -60,14 +68,21 @@ class _Finding(NamedTuple):
 class WeakerQuestions:
     """Those of one request. ``check`` takes a configuration to its final verdicts."""
 
-    def __init__(self, request: Request, check: Callable[[Request], Run]) -> None:
+    def __init__(self, request: Request, engine: str, check: Ask) -> None:
         self._request = request
-        self._check = check
+        self._check = lambda smaller: check(smaller, engine)
+        is_plain_search = engine in (AUTO, EXPLORER) and not request.options
+        self._applies = request.is_single and is_plain_search and Traits.of(request.model).has_editable_rules
         self._process: Process | None = None
         self._has_begun = False
 
-    def watch(self, progress: Progress) -> None:
+    def watching(self, request: Request) -> Request:
         """Follow the search of the user's question."""
+        return replace(request, on_progress=self._watch) if self._applies else request
+
+    def _watch(self, progress: Progress) -> None:
+        if self._request.on_progress is not None:
+            self._request.on_progress(progress)
         deadline = self._request.deadline
         if deadline.seconds is None:
             return
@@ -87,19 +102,24 @@ class WeakerQuestions:
         if self._process is not None:
             self._process.worker.stop()
 
-    def added_to(self, result: Run) -> Run:
+    def evidence(self, result: Run) -> Iterator[Evidence]:
+        if not self._applies:
+            return
         names = [verdict.property for verdict in result.verdicts if _lacked_resources(verdict, result)]
         if names and self._request.deadline.remaining != 0 and not result.interrupted and not result.violated:
             try:
                 self._go_on(names)
             except GaveUp as problem:
-                result = replace(result, interrupted=problem.cause is Cause.INTERRUPT)
+                yield CutShort(problem.cause is Cause.INTERRUPT)
         if not names or self._process is None:
-            return result
+            return
 
         self._process.collect()
         findings = [finding for some in self._process.values for finding in some if finding.property in names]
-        return replace(result, verdicts=tuple(_revised(verdict, findings) for verdict in result.verdicts))
+        yield from (Answer(finding.replayed, Carries.RUNS) for finding in findings if finding.replayed is not None)
+        for name in names:
+            answers = [finding.answer for finding in reversed(findings) if finding.property == name]
+            yield Weaker(name, tuple(answer for answer in answers if _is_strongest(answer, answers)))
 
     def _go_on(self, names: Sequence[str]) -> None:
         remaining = self._request.deadline.remaining
@@ -198,15 +218,6 @@ def _replayed(request: Request, result: Run, violation: Verdict) -> Verdict | No
 def _lacked_resources(verdict: Verdict, result: Run) -> bool:
     """What the horizon leaves unknown, a search that was cut short might have decided."""
     return verdict.lacked_resources or (verdict.cause is Cause.HORIZON and result.is_cut_short)
-
-
-def _revised(verdict: Verdict, findings: Sequence[_Finding]) -> Verdict:
-    own = [finding for finding in findings if finding.property == verdict.property]
-    for finding in own:
-        if finding.replayed is not None:
-            return finding.replayed
-    answers = [finding.answer for finding in reversed(own)]
-    return replace(verdict, weaker=tuple(answer for answer in answers if _is_strongest(answer, answers)))
 
 
 def _is_strongest(answer: WeakerAnswer, answers: Sequence[WeakerAnswer]) -> bool:

@@ -16,9 +16,7 @@ from conclave.language.model import Model
 from conclave.language.partitions import Partitions
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.semantics.compiler.access_log import ON_COMPILED, CompiledSteps
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_and
 
 _FEW_NODES = 3
@@ -48,14 +46,6 @@ def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
         yield latest
     finally:
         ON_COMPILED.reset(token)
-
-
-def with_knowledge(result: Run, compiled: Sequence[CompiledSteps]) -> Run:
-    model = result.model
-    if not Traits.of(model).has_editable_rules or not any(verdict.is_proof for verdict in result.verdicts):
-        return result
-    found = assumed_knowledge(model, compiled)
-    return result.with_assumptions(lambda _: found)
 
 
 def assumed_knowledge(model: Model, compiled: Sequence[CompiledSteps] = ()) -> list[Assumption]:

@@ -7,8 +7,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from itertools import product
 
-from conclave.base.deadline import GaveUp
-from conclave.base.errors import Beyond, ConclaveError, Position
+from conclave.base.errors import Beyond, ConclaveError, Disabled, ModelFault, Position
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
@@ -112,10 +111,11 @@ def _first_beyond(lifted: Model, steps: Iterable[tuple[State, Step]]) -> Beyond 
             interpreter.execute_strictly(state, step)
         except Beyond as beyond:
             return beyond
-        except GaveUp:
-            raise
-        except Exception:  # A step may fail, and one from another copy may be disabled.
+        except (Disabled, ModelFault):  # a step from another copy may be disabled
             continue
+        except (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError) as error:
+            if exception_position(error) is None:  # else the model's own code has failed
+                raise
     return None
 
 

@@ -6,7 +6,7 @@ from contextlib import suppress
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.run_engine import dispatch
+from conclave.checking.dispatch import dispatch
 from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Traits

@@ -1,8 +1,10 @@
 """Names the timing that each *holds* of a model with timeouts assumes."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from conclave.base.numerals import plural
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import Assumed, Evidence
 from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -10,7 +12,6 @@ from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import Timing, timing_of
-from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Method
@@ -20,18 +21,16 @@ from conclave.semantics.traces.trace_text import join_with_and
 RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; leave early_timeouts=0 out to drop that"
 
 
-def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Run:
-    """Limit each *holds* to the timing that was checked. ``covered``: the budgets that are larger than the model's."""
-    model = request.model
+def assumed_timing(check: Check) -> Iterator[Evidence]:
+    """Limit each *holds* to the timing that was checked."""
+    model = check.request.model
+    if not timing_of(model).has_timeouts:
+        return
     budget = budget_of(model)
     assert budget is not None
-    linear = {prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)}
-
-    def assumptions_of(verdict: Verdict) -> Iterator[Assumption]:
-        if _rests_on_timing(verdict):
-            yield from timing_assumptions(model, covered.get(verdict.property, budget), verdict.property in linear)
-
-    return result.with_assumptions(assumptions_of)
+    linear = {prop.name for prop, formula in check.request.selection.temporal if not is_ctl(formula)}
+    for name in (proof.property for proof in check.proofs if rests_on_timing(proof)):
+        yield Assumed(name, [*timing_assumptions(model, check.early_timeouts.get(name, budget), name in linear)])
 
 
 def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[Assumption]:
@@ -93,7 +92,7 @@ def notes_on_first_budget(result: Run) -> Iterator[str]:
     if has_unstated_budget(model):
         about_one = "runs with at most 1 early timeout; early_timeouts= sets another bound"
         for verdict in result.verdicts:
-            if verdict.certificate and _rests_on_timing(verdict):
+            if verdict.certificate and rests_on_timing(verdict):
                 yield certificate_note(verdict.certificate, f"the certificate is about {about_one}")
         if result.chances is not None or result.costs:
             yield f"the probabilities and costs are about {about_one}"
@@ -108,5 +107,5 @@ def notes_on_first_budget(result: Run) -> Iterator[str]:
         )
 
 
-def _rests_on_timing(verdict: Verdict) -> bool:
+def rests_on_timing(verdict: Verdict) -> bool:
     return verdict.is_proof and verdict.extent.method is not Method.EVERY_N

@@ -93,8 +93,7 @@ def without_overturned_certificates(earlier: Run, revised: Run) -> Run:
             path.unlink()
         notes = [note for note in revised.notes if not (isinstance(note, CertificateNote) and note.path == path)]
         notes.append(f"no certificate is kept: {proof.property} is proved only within limits that hide this result")
-        verdicts = (replace(v, certificate=None) if v.certificate == path else v for v in revised.verdicts)
-        revised = replace(revised, verdicts=tuple(verdicts), notes=tuple(notes))
+        revised = replace(revised, notes=tuple(notes))
     return revised
 
 

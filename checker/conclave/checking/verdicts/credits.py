@@ -1,20 +1,17 @@
 """Says what the engines beside the explorer have decided."""
 
-from dataclasses import replace
-
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
-def with_credits(result: Run) -> Run:
-    """Add a note for each such engine, with the scope of its proofs. A verdict that was overturned earns none."""
+def credits_of(result: Run) -> list[str]:
+    """Return a note for each such engine, with the scope of its proofs. A verdict that was overturned earns none."""
     by_credit: dict[str, list[str]] = {}
     for verdict in result.verdicts:
         if verdict.is_beside_explorer and verdict.outcome is not Outcome.UNKNOWN and not verdict.beyond:
             by_credit.setdefault(_credit(verdict), []).append(verdict.property)
-    notes = (DetailNote(f"{', '.join(names)}: {credit}") for credit, names in by_credit.items())
-    return replace(result, notes=(*result.notes, *notes))
+    return [DetailNote(f"{', '.join(names)}: {credit}") for credit, names in by_credit.items()]
 
 
 def _credit(verdict: Verdict) -> str:

@@ -60,6 +60,7 @@ from conclave.semantics.interpreter.horizon import HORIZON
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import describe_standard_goal
 from conclave.semantics.results.last_tick import ends_at_last_tick
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Stop, Verdict
 from conclave.semantics.traces.replay import replay
@@ -106,7 +107,8 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
 
         is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
         is_weak = not candidates.by_attempts().every_rule[state]
-        return _unknown(verdict, reason, trace, since="0.10.0" if is_constant and is_weak else "0.3.0")
+        safeguard = Safeguard.NO_PROGRESS_AT_CONSTANT if is_constant and is_weak else Safeguard.NO_PROGRESS
+        return _unknown(verdict, reason, trace, safeguard)
     return verdict
 
 
@@ -132,7 +134,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
         "every fair run without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else "every fair run"
     )
     reason = f"{which} ends at the horizon, so nothing is known of what happens eventually; see this run"
-    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), since="0.8.0")
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.NO_FAIR_RUN)
 
 
 def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
@@ -152,7 +154,9 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
         if lasso is not None:
             initial, steps, _ = runs.lasso(lasso)
             reason = "what has to last is lost again and again without a further fault, up to the last tick"
-            return _unknown(verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps), "0.8.0")
+            return _unknown(
+                verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps), Safeguard.FLAPPING
+            )
     return verdict
 
 
@@ -180,7 +184,7 @@ def downgrade_if_unsteady(runs: RunGraph, formula: Formula, valuation: Valuation
     if not is_unsteady.any():
         return verdict
     reason = "after this run, what has to last can be lost at any time without a fault, until a bound stops time"
-    return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))), since="0.10.0")
+    return _unknown(verdict, reason, runs.exploration.trace(int(np.argmax(is_unsteady))), Safeguard.UNSTEADY)
 
 
 def downgrade_if_doomed(
@@ -210,7 +214,7 @@ def downgrade_if_doomed(
         f"after {plural(length, 'step')}, every fair run without a further fault ends at the horizon, so nothing is "
         "known of what happens eventually; see this run, or widen the bounds if they are too narrow"
     )
-    return _unknown(verdict, reason, trace, since="0.9.0")
+    return _unknown(verdict, reason, trace, Safeguard.DOOMED)
 
 
 def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Verdict:
@@ -220,7 +224,7 @@ def downgrade_for_cut_trap(runs: RunGraph, lasso: Lasso, verdict: Verdict) -> Ve
         f"steps {start + 1} to {len(steps)} of this run can be repeated, and after other random outcomes a scheduler "
         "can go on to the horizon, so the probability may be below 1; leave out the numbers that only a bound reads"
     )
-    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), since="0.9.0")
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.CUT_TRAP)
 
 
 def _lasting_goals(formula: Formula) -> list[Formula]:
@@ -243,9 +247,9 @@ def _with_faults(runs: RunGraph, formula: Formula, valuation: Valuation) -> tupl
     return fault, runs.extend_valuation(formula, valuation)
 
 
-def _unknown(verdict: Verdict, reason: str, trace: Trace, since: str) -> Verdict:
+def _unknown(verdict: Verdict, reason: str, trace: Trace, safeguard: Safeguard) -> Verdict:
     position = trace.steps[-1].position if trace.steps else None
-    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason, since))
+    unknown = verdict.as_unknown(Stop(Cause.HORIZON, reason, safeguard))
     return replace(unknown, trace=trace, position=position)
 
 

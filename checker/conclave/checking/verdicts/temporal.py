@@ -45,6 +45,7 @@ from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run, repeats_ties
 from conclave.semantics.traces.replay import ReplayError, replay
@@ -112,7 +113,7 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
     trace = replay(model, *runs.lasso(lasso))
     if needs_trap(prop, trace) or not timing_of(model).has_durations:
         reason = "the race in this loop returns whichever durations are drawn, so its ties may never stop"
-        return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, since="0.10.0")), trace=trace)
+        return replace(verdict.as_unknown(Stop(Cause.INCONCLUSIVE, reason, Safeguard.LASTING_TIES)), trace=trace)
     return confirm_violation(replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused))
 
 

@@ -30,7 +30,6 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.reuse import keep_system, kept_system
 from conclave.semantics.compiler.size_limits import compile_limits, require_enumerable_initial
-from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress, RateMeter
@@ -382,6 +381,10 @@ def _run_in_slices(
         if exploration.is_out_of_time or has_too_many_states:
             break
 
+    if on_slice is not None and driver.current.status is SearchStatus.DONE:
+        exploration.search = driver.current
+        on_slice(exploration)  # what it decides by the work done must not depend on where the last slice ends
+
 
 class _Monitor:
     """Follows a running search from slice to slice: its violations, its forecast, and the gain of a reduction."""
@@ -443,6 +446,4 @@ class _Monitor:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach
-        has_horizon = bool(exploration.system.horizon) and exploration.persistent is None
-        is_at_horizon = has_horizon and bool(search.enabled[-len(HORIZONS) :].any())
-        return replace(progress, is_promising=is_promising, is_at_horizon=is_at_horizon)
+        return replace(progress, is_promising=is_promising)

@@ -336,7 +336,6 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         threads=1,
         deadline=deadline or Deadline(),
         is_bounded=bool(configuration.bounded),
-        tries_rivals=False,
         has_company=True,
     )
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import FIRST_BUDGET, further_questions
-from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR

@@ -18,8 +18,9 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.questions import FIRST_BUDGET, asks_about_rivals, further_questions
-from conclave.checking.run_engine import limits_duplicates, run_engine
+from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model

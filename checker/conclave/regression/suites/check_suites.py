@@ -53,7 +53,7 @@ class SuiteOptions:
     engines: the engines that cross-check the explorer.
     seconds: their time limit per configuration.
     cluster: the address of a Ray cluster to run on, or "" for this machine.
-    is_like_run: whether to add competing candidates and to skip ignored messages, as ``conclave run`` does.
+    is_like_run: whether to skip ignored messages, as ``conclave run`` does.
     """
 
     memory: int
@@ -85,7 +85,6 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             },
             has_company=configuration.engine == EXPLORER or options.threads == 1,
             is_bounded=bool(configuration.bounded),
-            tries_rivals=options.is_like_run,
             may_drop_messages=options.is_like_run,
         )
 

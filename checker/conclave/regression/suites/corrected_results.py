@@ -15,6 +15,7 @@ from conclave.language.data.sizes import size_overrides
 from conclave.language.params import PerNodeParameter
 from conclave.language.timeouts.clock import PATIENCE
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.suites.ledger import Entry, Topic
 from conclave.regression.suites.suite import Configuration
@@ -48,6 +49,8 @@ def _of_verdicts(run: Run, entry: Entry) -> Iterator[str]:
         return
     timing = timing_of(run.model)
     is_temporal = any(prop.name == entry.about for prop in temporal_properties(run.model))
+    if verdict.trace is not None and present_timing(verdict.trace.model) != present_timing(run.model):
+        yield "suites left out competing candidates"
     if entry.about == "stability" and verdict.outcome is Outcome.VIOLATED:
         yield "a leader whom its followers had left did not count as deposed"
     if is_temporal and timing.random_timeouts(run.model.rules) and verdict.outcome is not Outcome.HOLDS:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.engine import engines
-from conclave.checking.run_engine import run_engine, with_rivals
+from conclave.checking.run_engine import run_engine
 from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
@@ -68,7 +68,7 @@ class _Decision:
         options = {**self._request.options, **self._configuration.options}
         deadline = self._deadline(self._configuration.seconds)
         request = replace(self._request, options=options, deadline=deadline)
-        result = with_rivals(request, run_engine(request, EXPLORER))
+        result = run_engine(request, EXPLORER)
         failures = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
         verdicts = (v if v.outcome in failures else self.verdicts.get(v.property, v) for v in result.verdicts)
         return replace(result, verdicts=tuple(verdicts))

@@ -15,7 +15,7 @@ from conclave.base.deadline import GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.adapters.every_n.small_instances import MAX_NODES, search_instance
-from conclave.checking.run_engine import dispatch
+from conclave.checking.dispatch import dispatch
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.language.election import Election
 from conclave.language.model import Model

@@ -47,8 +47,6 @@ class Progress:
     """The explorer's forecast of its total time."""
     will_fit: bool = True
     """False if the explorer's states will probably not fit into memory."""
-    is_at_horizon: bool = False
-    """Whether a search in memory has found a state in which a bound cuts off a step."""
     concurrency: float = 0.0
     """The share of the pairs of steps that commute in every state, or 0 while the search is small."""
     runs: int = 0

@@ -81,7 +81,7 @@ class Request:
     is_bounded: bool = False
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
     tries_rivals: bool = True
-    """Whether the default engine adds competing candidates to a synchronous model. A suite states its timing."""
+    """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     may_drop_messages: bool = False
     """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
     has_company: bool = False

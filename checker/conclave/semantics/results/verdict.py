@@ -35,6 +35,7 @@ from conclave.semantics.results.election_properties import normalize_property_na
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.notes import AssumptionNote, DetailNote
+from conclave.semantics.results.safeguards import Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace
@@ -76,12 +77,12 @@ COST_KINDS = ("messages", "steps", "all messages", "all steps")
 class Stop(NamedTuple):
     """Why an engine has no answer: the cause, and a sentence that also says how to continue.
 
-    since: the first version that withholds an answer for this reason. A suite that is older only warns of it.
+    safeguard: the test that takes an answer back.
     """
 
     cause: Cause
     reason: str
-    since: str = ""
+    safeguard: Safeguard | None = None
 
 
 class StallTest(NamedTuple):
@@ -156,8 +157,8 @@ class Verdict:
     """Whether the property is claimed with probability 1, rather than of every fair run."""
     assumptions: tuple[Assumption, ...] = ()
     """What a proof takes for granted; see ``Run.with_assumptions``."""
-    unknown_since: str = ""
-    """See ``Stop.since``."""
+    safeguards: frozenset[Safeguard] = frozenset()
+    """The tests without any of which an unknown would be an answer."""
     was_violated: bool = False
     """Whether an unknown takes back a violation, and not a proof."""
     failover: Failover | None = None
@@ -170,14 +171,22 @@ class Verdict:
     """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
     stall_test: StallTest | None = None
     """None if nothing has looked."""
-    excludes_ties: bool = False
-    """Whether a proof of *leader within* is only about the outages without a tie."""
 
     def __post_init__(self) -> None:
         cause = None
         if self.outcome is Outcome.UNKNOWN:
             cause = self.cause or Cause.INCONCLUSIVE
         object.__setattr__(self, "cause", cause)  # the class is frozen
+
+    @builtins.property
+    def unknown_since(self) -> str:
+        """The first version that withholds the answer for this reason, or ""."""
+        return first_release_with(self.safeguards)
+
+    @builtins.property
+    def excludes_ties(self) -> bool:
+        """Whether a proof of *leader within* is only about the outages without a tie."""
+        return any(assumption.kind is AssumptionKind.UNTIED_OUTAGES for assumption in self.assumptions)
 
     @builtins.property
     def limits(self) -> tuple[Limit, ...]:
@@ -243,7 +252,7 @@ class Verdict:
             outcome=Outcome.UNKNOWN,
             cause=stop.cause,
             reason=stop.reason,
-            unknown_since=stop.since,
+            safeguards=frozenset([stop.safeguard] if stop.safeguard else ()),
             was_violated=self.outcome is Outcome.VIOLATED,
             preamble="",
             vacuous=None,
@@ -255,7 +264,6 @@ class Verdict:
             overflow=None,
             assumptions=(),
             failover=None,
-            excludes_ties=False,
             is_proved_beyond=False,
         )
         if keeps_trace:

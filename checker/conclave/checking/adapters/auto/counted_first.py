@@ -2,7 +2,7 @@
 
 Timers keep the terms of the nodes close together. So the copy mostly has the states of one term, which the bounded
 model repeats for each. If all properties hold in it, that is the answer. The search of the bounded model waits
-meanwhile, and goes on if the copy has a violation, or if its terms drift apart.
+meanwhile, and goes on if the copy has a violation.
 
 The copy must have every run of the bounded model. Its ``within`` reads the distance from the lowest number, and so cuts
 off no more if it is an upper limit and no number is negative. Its spread cuts off nothing: exceeding it is an error.
@@ -27,10 +27,6 @@ from conclave.semantics.results.verdict import Run
 
 _LARGE = 200_000
 """Finding so many states takes less time than compiling the copy. A draft with a bug rarely has more."""
-_GROWING_FRONTIER = 0.15
-"""Terms drift apart if the copy reaches its horizon with this share of its states unexplored. It would then outgrow the
-bounded model. With much less, ``tests/durations/elections/prevote.py crashes=1`` takes three times as long.
-"""
 
 
 class CountedFirst:
@@ -94,9 +90,6 @@ class CountedFirst:
     def _watch_copy(self, progress: Progress) -> None:
         if progress.violated:
             self._counted_search.abandon("a violation needs the bounded model")
-        may_be_larger = self._has_all_states or progress.frontier > _GROWING_FRONTIER * progress.states
-        if progress.is_at_horizon and may_be_larger:
-            self._counted_search.abandon("the counters drift apart")
         if self._request.on_progress is not None:
             self._request.on_progress(progress)
 

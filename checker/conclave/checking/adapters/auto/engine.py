@@ -13,10 +13,11 @@ from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
-from conclave.checking.asking.unknown import with_memory_note
+from conclave.checking.asking.search import answer
+from conclave.checking.asking.unknown import memory_note
 from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine
-from conclave.checking.run_engine import check_with_open_sizes, run_engine
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import too_many_initial
@@ -64,7 +65,8 @@ def _search_alone(request: Request) -> Run:
     result = _search(request)
     if not result.lacked_resources:
         return result
-    return with_memory_note(result, request, f"the other engines, which join from {_MIN_BYTES >> 20} MB on")
+    note = memory_note(request, f"the other engines, which join from {_MIN_BYTES >> 20} MB on")
+    return replace(result, notes=(*result.notes, note))
 
 
 def _search_and_look(request: Request) -> Run:
@@ -81,6 +83,6 @@ def _check_with_solvers(request: Request) -> Run:
 
         compile_query(request, BOUNDED)  # fail early if compiling would take minutes
         request = replace(request, deadline=Deadline(SOLVER_SECONDS))
-    result = run_engine(replace(request, options={TRY_PROOFS.name: True}, is_bounded=True), BOUNDED)
+    result = answer(check_with_open_sizes, replace(request, options={TRY_PROOFS.name: True}), BOUNDED)
     problem = too_many_initial(request.model, with_remedy=any(verdict.cause for verdict in result.verdicts))
     return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))

@@ -10,7 +10,7 @@ from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, FailedComputation
 from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NODES, MAX_STATES
 from conclave.checking.asking.follow_up import with_grace
-from conclave.checking.run_engine import dispatch
+from conclave.checking.dispatch import dispatch
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR

@@ -10,7 +10,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.run_engine import dispatch
+from conclave.checking.dispatch import dispatch
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request

@@ -210,7 +210,7 @@ def _explore(
 
 def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | None) -> Run:
     """Return the verdicts of a search that has ended: first on states, then on the state graph."""
-    from conclave.checking.hints.common_mistakes import mark_if_trivial
+    from conclave.checking.verdicts.trivial_models import mark_if_trivial
     from conclave.engines.audit.by_coverage import audit_search
 
     chosen = request.selection
@@ -262,7 +262,7 @@ def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, st
 
 
 def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
-    is_sample = exploration.request.max_states is not None and not result.lacked_resources and not result.interrupted
+    is_sample = exploration.request.max_states is not None and not exploration.is_out_of_time and not result.interrupted
     if not has_default_stall(exploration.model) or not (exploration.is_complete or is_sample):
         return None
     from conclave.checking.timing.situations import examine_stall

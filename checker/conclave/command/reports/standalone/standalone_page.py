@@ -9,8 +9,8 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
+from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.questions import first_question
-from conclave.checking.run_engine import check_with_open_sizes
 from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.command.reports.page import client_script, live_page

@@ -1,0 +1,94 @@
+"""Searches a variant within a budget, or else samples it. A lack of time or memory is an answer, and no exception."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+
+from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.checking.asking.background import Background
+from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
+from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy
+from conclave.checking.decision import has_run
+from conclave.language.model import Model
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Run, Verdict
+
+
+@dataclass
+class Check:
+    """What the questions of one check share."""
+
+    request: Request
+    engine: str
+    ask: Ask
+    background: Background
+    result: Run = field(init=False)
+    """The verdicts so far."""
+    early_timeouts: dict[str, int] = field(default_factory=dict)
+    """How many a property has been checked with, if that is more than the model has."""
+
+    @property
+    def proofs(self) -> list[Verdict]:
+        return [verdict for verdict in self.result.verdicts if verdict.is_proof]
+
+    def explore(self, model: Model, names: Iterable[str], max_states: int | None = None) -> Run:
+        """Search the compiled states. A proof depends on the answer, so it gets all the time that is left."""
+        question = follow_up(self.request, model, names, max_states)
+        if self.result.interrupted and self.request.deadline.remaining != 0:
+            return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
+        question = replace(question, budget=Budget(has_many_states=True), on_progress=self.request.on_progress)
+        return search(self.ask, question)
+
+
+def answer(ask: Ask, request: Request, engine: str) -> Run:
+    """Return by the deadline. If the time ends, the last partial result saves the verdicts that are known by then."""
+    partial_results: list[Run] = []
+
+    def keep(result: Run) -> None:
+        partial_results.append(result)
+        if request.on_partial_result is not None:
+            request.on_partial_result(result)
+
+    try:
+        with time_limit(request.deadline):
+            return ask(replace(request, on_partial_result=keep), engine)
+    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
+        stop = stop_with_remedy(problem.cause, problem)
+    except MemoryError:
+        stop = stop_with_remedy(Cause.MEMORY, "out of memory")
+    return replace(all_unknown(request, engine, stop, partial_results), interrupted=stop.cause is Cause.INTERRUPT)
+
+
+def search(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:
+    """Answer a further question. The result ``is_cut_short`` if its time has ended."""
+    deadline = request.deadline
+    if deadline.remaining == 0:
+        return replace(all_unknown(request, engine, out_of_time(deadline)), is_cut_short=True)
+    found = answer(ask, request, engine)
+    # The alarm of the time limit looks like an interrupt.
+    return replace(found, interrupted=False, is_cut_short=True) if deadline.remaining == 0 else found
+
+
+def search_or_sample(ask: Ask, request: Request, engine: str = EXPLORER) -> Run:
+    return sample_unless_decided(ask, request, search(ask, as_search(request), engine))
+
+
+def sample_unless_decided(ask: Ask, request: Request, searched: Run) -> Run:
+    has_failure = any(has_run(verdict) and verdict.overflow is None for verdict in searched.verdicts)
+    if searched.holds or has_failure or searched.interrupted:
+        return searched
+    return sample(ask, replace(request, model=with_sizes_of(searched.model, request.model)))
+
+
+def sample(ask: Ask, request: Request) -> Run:
+    return search(ask, as_sample(request), SIMULATE)
+
+
+def obstacle_of(sampled: Run) -> Cause | None:
+    """Return what has kept a sample from being taken, if anything."""
+    if sampled.interrupted:
+        return Cause.INTERRUPT
+    if any(verdict.cause is Cause.MEMORY for verdict in sampled.verdicts):
+        return Cause.MEMORY
+    return Cause.TIME if sampled.is_cut_short else None

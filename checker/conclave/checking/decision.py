@@ -1,0 +1,103 @@
+"""Turns evidence into verdicts. Once an engine has answered the user's question, nothing else changes one.
+
+A property gets a ✓ if all of these are true:
+
+1. An engine has a proof: of the model, or of a variant that has all its runs.
+2. The proof leaves out no runs but those beyond the model's own bounds (``semantics/results/covering.py``).
+3. No variant whose runs carry over has a counterexample. ``plan.py`` tries longer stalls, no bounds, outages with
+   ties, more early timeouts, and competing candidates.
+4. No question has a doubt: that the proof is due to the horizon, that a bound stops time, that ties go on, that a
+   timeout starves, or that the time has ended before a variant of point 3 was at least sampled.
+
+The ✓ names all that the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
+"""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import reduce
+
+from conclave.checking.evidence import (
+    Answer,
+    Assumed,
+    Carries,
+    CutShort,
+    Doubt,
+    Evidence,
+    Guarded,
+    LookedBeyond,
+    Unreached,
+    Vacuous,
+    Weaker,
+)
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+
+def covered(answered: Run) -> Run:
+    """Return the first verdicts of a check, from an engine's answer."""
+    return replace(answered, verdicts=withdraw_uncovered(answered.verdicts))
+
+
+def decide(result: Run, evidence: Iterable[Evidence]) -> Run:
+    """Return the verdicts that follow from ``result`` and further evidence, in its order."""
+    return reduce(_with_evidence, evidence, result)
+
+
+def carries_over(answer: Answer) -> bool:
+    verdict, carries = answer
+    if verdict.overflow is not None:  # the sizes were chosen for the model, and not for the variant
+        return False
+    if verdict.outcome is Outcome.UNKNOWN:
+        return Carries.DOUBTS in carries and verdict.trace is not None
+    return (Carries.RUNS if has_run(verdict) else Carries.PROOFS) in carries
+
+
+def has_run(verdict: Verdict) -> bool:
+    """Return whether a run decides the property. No proof can take that away."""
+    is_decided = verdict.outcome is not Outcome.UNKNOWN
+    return verdict.outcome is Outcome.MODEL_ERROR or (is_decided and verdict.trace is not None)
+
+
+def _with_evidence(result: Run, evidence: Evidence) -> Run:
+    result = replace(result, verdicts=tuple(_revised(verdict, evidence) for verdict in result.verdicts))
+    match evidence:
+        case Answer(found) if found.outcome is Outcome.MODEL_ERROR and carries_over(evidence):
+            # A model error is reported even if nobody has asked for it.
+            is_listed = any(verdict.property == found.property for verdict in result.verdicts)
+            return result if is_listed else replace(result, verdicts=(found, *result.verdicts))
+        case Assumed(name, assumptions):
+            return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
+        case LookedBeyond(names, holding):
+            return replace(result, looked_beyond=result.looked_beyond.union(names), holding_with_counters=holding)
+        case Unreached(lines):
+            return replace(result, unreached=lines)
+        case CutShort(is_interrupted):
+            return replace(result, is_cut_short=True, interrupted=result.interrupted or is_interrupted)
+        case str():
+            return replace(result, notes=(*result.notes, evidence))
+    return result
+
+
+def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
+    match evidence:
+        case Answer(found) if found.property == verdict.property and carries_over(evidence) and not has_run(verdict):
+            return found
+        case Doubt(names, stop, None) if verdict.property in names:
+            return verdict.as_unknown(stop)
+        case Doubt(names, stop, Verdict(trace=trace, beyond=beyond)) if verdict.property in names:
+            is_about_errors = verdict.property == NO_MODEL_ERROR.name  # its run would be taken for one
+            return replace(verdict, trace=trace, beyond=beyond).as_unknown(stop, keeps_trace=not is_about_errors)
+        case Guarded(verdict.property, safeguards):
+            return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
+        case Vacuous(verdict.property, reason) if verdict.is_proof:
+            return replace(verdict, vacuous=verdict.vacuous or reason)
+        case Weaker(verdict.property, answers) if verdict.outcome is Outcome.UNKNOWN:
+            return replace(verdict, weaker=answers)
+        case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
+            return replace(verdict, is_proved_beyond=True)
+        case Limit() if evidence not in verdict.limits:
+            extent = replace(verdict.extent, limits=(*verdict.limits, evidence))
+            return replace(verdict, extent=extent, scope=f"{verdict.scope}, {evidence.text}")
+    return verdict

@@ -1,0 +1,99 @@
+"""What the questions of a check find out. ``decision.py`` says what follows from it."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from enum import Flag, auto
+from typing import NamedTuple
+
+from conclave.language.model import Model
+from conclave.semantics.results.assumptions import Assumption
+from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.results.weaker import WeakerAnswer
+
+
+class Carries(Flag):
+    """Which answers about a variant are answers to the user's question."""
+
+    NOTHING = 0
+    RUNS = auto()
+    """Counterexamples, witnesses and model errors: the question covers each run of the variant."""
+    PROOFS = auto()
+    """The variant has each run of the model."""
+    DOUBTS = auto()
+    """An *unknown* whose run shows why the property cannot be decided."""
+
+
+class Answer(NamedTuple):
+    verdict: Verdict
+    carries: Carries
+
+
+class Variant(NamedTuple):
+    """A changed model, and what carries over from it."""
+
+    model: Model
+    carries: Carries
+
+    def answers(self, found: Run) -> Iterator[Answer]:
+        return (Answer(verdict, self.carries) for verdict in found.verdicts)
+
+
+class Doubt(NamedTuple):
+    """A reason not to trust the verdicts on these properties. ``shown_by`` has a run that shows it."""
+
+    names: Collection[str]
+    stop: Stop
+    shown_by: Verdict | None = None
+
+
+class Guarded(NamedTuple):
+    """The property would have an answer without these safeguards."""
+
+    name: str
+    safeguards: Collection[Safeguard]
+
+
+class Assumed(NamedTuple):
+    name: str
+    assumptions: Sequence[Assumption]
+
+
+class Vacuous(NamedTuple):
+    name: str
+    reason: str
+
+
+class Weaker(NamedTuple):
+    name: str
+    answers: tuple[WeakerAnswer, ...]
+
+
+class LookedBeyond(NamedTuple):
+    """Of these properties, some hold with counters in place of the bounds, and some of those in all runs."""
+
+    names: Collection[str]
+    holding_with_counters: Mapping[str, Verdict]
+    proved: Collection[str] = ()
+
+
+class Unreached(NamedTuple):
+    """The lines that even the widest complete search has not executed."""
+
+    lines: tuple[UnreachedLines, ...]
+
+
+class CutShort(NamedTuple):
+    """A search has ended for lack of time or memory, or by Ctrl-C."""
+
+    is_interrupted: bool = False
+
+
+Evidence = Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | str
+"""A ``Limit`` applies to all verdicts, and a string is a note."""
+
+
+def if_cut_short(found: Run) -> Iterator[CutShort]:
+    if found.interrupted or found.lacked_resources:
+        yield CutShort(found.interrupted)

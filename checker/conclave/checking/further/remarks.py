@@ -1,0 +1,60 @@
+"""The notes, limits and assumptions that need no search."""
+
+from collections.abc import Iterator, Sequence
+
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import Assumed, Evidence
+from conclave.checking.hints.reachable_parties import assumed_reachable
+from conclave.checking.hints.recovery import recovery_notes
+from conclave.checking.knowledge.assumptions import assumed_knowledge
+from conclave.checking.timing.urgency import assumed_urgency
+from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
+from conclave.checking.verdicts.credits import credits_of
+from conclave.language.model import Model
+from conclave.semantics.compiler.access_log import CompiledSteps
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
+from conclave.semantics.results.verdict import Outcome, Run
+
+
+def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidence]:
+    result = check.result
+    yield from (hint for hint in dict.fromkeys(_hints_on_errors(result)) if hint not in result.notes)
+    yield from credits_of(result)
+    if limits_duplicates(result.model):  # the verdicts then cover fewer faults than the budget says
+        yield ROOM_FOR_DUPLICATES
+    yield from (Assumed(proof.property, [*assumed_reachable(check.request.model)]) for proof in check.proofs)
+    yield from recovery_notes(result)
+
+    if check.proofs and Traits.of(result.model).has_editable_rules:
+        yield from _timing_by_hand(check)
+        knowledge = [*assumed_knowledge(result.model, compiled)]
+        yield from (Assumed(proof.property, knowledge) for proof in check.proofs)
+
+
+def limits_duplicates(model: Model) -> bool:
+    """Return whether a link may duplicate messages only while its given capacity has room."""
+    return any(links.duplicates and not links.is_open and not links.is_monotonic for links in model.networks.values())
+
+
+def _hints_on_errors(result: Run) -> Iterator[str]:
+    for verdict in result.verdicts:
+        if verdict.outcome is Outcome.MODEL_ERROR and verdict.trace is not None:
+            from conclave.checking.hints.common_mistakes import out_of_range_hint
+
+            if hint := out_of_range_hint(verdict.trace):
+                yield hint
+
+
+def _timing_by_hand(check: Check) -> Iterator[Assumed]:
+    """Name the timing that a model has written by hand, or has left out."""
+    model = check.result.model
+    temporal = {prop.name for prop, _ in check.request.selection.temporal}
+    for proof in check.proofs:
+        assumptions = [*assumed_urgency(model)]
+        if proof.property in temporal:
+            assumptions += assumed_expiries(model)
+        if any(one.kind is AssumptionKind.EARLY_TIMEOUTS for one in proof.assumptions):
+            assumptions += assumed_waiting(model)
+        yield Assumed(proof.property, assumptions)

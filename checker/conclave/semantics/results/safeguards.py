@@ -1,0 +1,42 @@
+"""The tests that can take back an engine's answer. A suite that is older than such a test only warns of it."""
+
+from collections.abc import Iterable
+from enum import Enum, auto
+
+from conclave.base.version import version_key
+
+
+class Safeguard(Enum):
+    """Each is named after what it finds."""
+
+    NO_PROGRESS = auto()
+    NO_PROGRESS_AT_CONSTANT = auto()
+    NO_FAIR_RUN = auto()
+    FLAPPING = auto()
+    UNSTEADY = auto()
+    DOOMED = auto()
+    CUT_TRAP = auto()
+    COUNTED_LOOP = auto()
+    HIDDEN_VIOLATION = auto()
+    LACK_OF_CHOICES = auto()
+    END_OF_RANGE = auto()
+    SECOND_OPINION = auto()
+    STARVATION = auto()
+    LASTING_TIES = auto()
+    TIED_OUTAGES = auto()
+    STOPPED_TIME = auto()
+    SHORT_STALL = auto()
+
+
+_RELEASES = {
+    "0.3.0": "NO_PROGRESS",
+    "0.8.0": "NO_FAIR_RUN FLAPPING COUNTED_LOOP",
+    "0.9.0": "DOOMED CUT_TRAP HIDDEN_VIOLATION LACK_OF_CHOICES SECOND_OPINION STARVATION",
+    "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY END_OF_RANGE LASTING_TIES TIED_OUTAGES STOPPED_TIME SHORT_STALL",
+}
+_RELEASE_OF = {Safeguard[name]: release for release, names in _RELEASES.items() for name in names.split()}
+
+
+def first_release_with(safeguards: Iterable[Safeguard]) -> str:
+    """Return the first version that has all of them; "" for none."""
+    return max((_RELEASE_OF[safeguard] for safeguard in safeguards), key=version_key, default="")
