@@ -13,7 +13,7 @@ from functools import cached_property
 
 from conclave.language.classes.bytecode import is_environment_class, is_user_class
 from conclave.language.classes.referenced_names import names_in_user_code
-from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.diagnostics.warnings import NO_EFFECT, ModelWarning
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.partial_sends import (
@@ -33,9 +33,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.verdict import Run
 
-NO_EFFECT = "no effect"
-"""The kind of the warnings."""
-
 _LINK_FAULTS = ("partitions", "broken_links", "cut_links", "links")
 _LINK_READERS = {"suspects", "reaches", "are_linked", "has_link", "can_hear", "majority_is_up", "break_link"}
 _LINK_STATE = {"broken", "cut_for_good", "broken_for_good", "heal", "partition", "link_fails", "cut_link"}
@@ -44,14 +41,14 @@ _DETECTOR = {"suspects", "suspected", "suspect_wrongly", "trust_again"}
 
 def with_idle_parameters(result: Run) -> Run:
     """Add a warning for each such parameter about which ``result`` has none yet."""
-    warned = [warning.problem for warning in result.warnings if warning.kind == NO_EFFECT]
+    warned = {warning.parameter for warning in result.warnings if warning.kind == NO_EFFECT}
     model = result.model
     warnings = []
     for name, reason in idle_parameters(result).items():
-        assignment = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
-        if not any(problem.startswith(assignment) for problem in warned):
+        if name not in warned:
+            assignment = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
             problem = f"{assignment} has no effect on {type(model).__name__}: {reason}"
-            warnings.append(ModelWarning(NO_EFFECT, problem, "leave it out"))
+            warnings.append(ModelWarning(NO_EFFECT, problem, "leave it out", parameter=name))
     return replace(result, warnings=(*result.warnings, *warnings))
 
 

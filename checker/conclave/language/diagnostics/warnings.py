@@ -19,6 +19,9 @@ _WARNINGS = "__conclave_warnings__"
 EMPTY_MODEL = "empty model"
 """The kind of warning for a model without behavior, whose verdicts are nearly vacuous."""
 
+NO_EFFECT = "no effect"
+"""The kind of warning for a parameter that was given in vain."""
+
 
 @dataclass(frozen=True)
 class ModelWarning:
@@ -28,6 +31,8 @@ class ModelWarning:
     problem: str
     remedy: str = ""
     position: Position | None = None
+    parameter: str = ""
+    """The one that has no effect, if the model still has its value."""
 
     @property
     def words(self) -> str:

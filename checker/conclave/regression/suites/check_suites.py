@@ -21,7 +21,7 @@ from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.loading.find_model import files_read, find_model
-from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.diagnostics.warnings import NO_EFFECT, ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
@@ -158,7 +158,7 @@ def _run(request: Request, configuration: Configuration, is_recording: bool) -> 
 
 
 def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:
-    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", configuration.position)
+    return ModelWarning(NO_EFFECT, str(refusal), "the configuration is checked without it", configuration.position)
 
 
 def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:

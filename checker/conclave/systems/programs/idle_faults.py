@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.diagnostics.warnings import NO_EFFECT, ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.network import ANY
 from conclave.semantics.results.verdict import Outcome, Run
@@ -30,7 +30,7 @@ def reject_idle_faults(result: Run) -> Run:
         problem = f"{name}={parameter.show(model.parameters[name])} has no effect on {type(model).__name__}: {reason}"
         if outcomes <= {Outcome.HOLDS, Outcome.UNKNOWN}:
             raise NoEffect(name, problem, reason)
-        warn(model, ModelWarning("no effect", problem, "leave it out"))
+        warn(model, ModelWarning(NO_EFFECT, problem, "leave it out", parameter=name))
     return result
 
 
