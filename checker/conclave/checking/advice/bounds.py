@@ -88,9 +88,8 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
             terms = guard.values
         else:
             terms = [guard]
-        names = {**frame.f_globals, **frame.f_locals}
-        [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
-    except Exception:  # no source, several false conjuncts, or one that relies on short-circuit evaluation
+        [failing] = [part for part in terms if not _is_true(part, frame)]
+    except (SyntaxError, IndexError, StopIteration, ValueError):  # no source, or several false conjuncts
         return ""
 
     match failing:
@@ -104,3 +103,10 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
             if counted in map(ast.unparse, sums) and not reads & model.variables.keys():
                 return ast.unparse(failing)
     return ""
+
+
+def _is_true(conjunct: ast.expr, frame: FrameType) -> bool:
+    try:
+        return bool(eval(ast.unparse(conjunct), {**frame.f_globals, **frame.f_locals}))
+    except Exception as error:  # the model's own code, which may rely on short-circuit evaluation
+        raise ValueError("the conjunct has no value") from error

@@ -5,6 +5,7 @@ from itertools import islice
 from random import Random
 from typing import Any
 
+from conclave.base.errors import InternalError
 from conclave.language.data.types import Plain
 from conclave.language.model import State
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -18,7 +19,9 @@ _SAMPLED_STEPS = 60
 def view(trace: Trace, state: State, method: str, *arguments: Plain) -> Any:
     try:
         return trace.view(state, method, *arguments)
-    except Exception:  # a model need not define the method, or define it for every state
+    except InternalError:
+        raise
+    except Exception:  # a model need not define the method for every state, and may raise what it likes
         return None
 
 
