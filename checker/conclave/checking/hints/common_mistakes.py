@@ -35,8 +35,10 @@ def out_of_range_hint(trace: Trace) -> str:
     target: ast.expr
     if isinstance(statement, ast.AugAssign):
         target = statement.target
+        value: ast.expr = ast.BinOp(target, statement.op, statement.value)
     else:
         target = statement.targets[0]
+        value = statement.value
     history = [_numbers_in(trace, step.before) for step in trace.steps]
     written = _attribute_names(target)
     numbers = [number for number in history[0] if number.type == error.type and written and written <= {*number.names}]
@@ -52,9 +54,6 @@ def out_of_range_hint(trace: Trace) -> str:
         return f"{problem}. If that value is intended, declare it with at least {wider}"
 
     field = numbers[0].names[-1]
-    value = statement.value
-    if isinstance(statement, ast.AugAssign):
-        value = ast.BinOp(target, statement.op, value)
     if field in written:
         assigned = value
     else:
@@ -69,14 +68,9 @@ def out_of_range_hint(trace: Trace) -> str:
 
 def _only_grow(numbers: list[_Number], history: list[dict[_Number, int | None]]) -> bool:
     """Return whether one of the numbers increases during the run, and none decreases."""
-    has_increased = False
-    for number in numbers:
-        values = [held for state in history if (held := state[number]) is not None]
-        for before, after in pairwise(values):
-            if after < before:
-                return False
-            has_increased |= after > before
-    return has_increased
+    histories = [[held for state in history if (held := state[number]) is not None] for number in numbers]
+    changes = [after - before for values in histories for before, after in pairwise(values)]
+    return any(changes) and min(changes) >= 0
 
 
 def _attribute_names(target: ast.expr) -> set[str]:

@@ -4,7 +4,6 @@ The interpreter executes the rule on a linear number, which stands for all value
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from itertools import combinations
 
@@ -52,11 +51,12 @@ def chooses_among_growing(lifted: Model, state: State, rules: Iterable[Rule]) ->
     """Return whether a rule relates a parameter to a linear number of ``state``, which will outgrow its range."""
     interpreter = Interpreter(lifted)
     for step, starts in _last_choices(interpreter, state, rules):
-        with suppress(NotLinear):
-            try:
-                _is_ever_enabled(interpreter, state, step, starts)
-            except MixedLines:
-                return True
+        try:
+            _is_ever_enabled(interpreter, state, step, starts)
+        except MixedLines:
+            return True
+        except NotLinear:
+            continue
     return False
 
 

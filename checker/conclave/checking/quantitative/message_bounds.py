@@ -34,13 +34,9 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
     """
     goal = election_goal(runs.exploration.model)
     costs = []
-    for unit in ("messages", "steps"):
-        if unit == "messages":
-            weights = message_weights(runs)
-        else:
-            weights = _step_weights(runs)
+    for unit, weights_of in (("messages", message_weights), ("steps", _step_weights)):
         # Stuttering at the end of a run is free.
-        weights = np.insert(weights, runs.graph.offsets[runs.ltl_graph.idle + 1], 0)
+        weights = np.insert(weights_of(runs), runs.graph.offsets[runs.ltl_graph.idle + 1], 0)
         if goal is not None:
             costs.append(_cost_until_goal(runs, unit, goal, weights))
         costs.append(_total_cost(runs, unit, weights))

@@ -11,7 +11,7 @@ it are unknown.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR
 from pathlib import Path
@@ -28,6 +28,7 @@ from conclave.checking.quantitative.message_bounds import election_goal, goal_st
 from conclave.checking.verdicts.temporal import starving_run, valuation_of
 from conclave.engines.liveness.graph import lasso
 from conclave.engines.liveness.graph.csr import BoolArray
+from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import RunGraph
@@ -42,9 +43,8 @@ from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import OR, Atom, Formula, atom
 from conclave.language.model import Model, Rule
 from conclave.language.properties import TemporalProperty
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.limits import describe_bounds
@@ -132,16 +132,9 @@ def _progress_reporter(request: Request) -> Callable[[str], None]:
 
     def report(activity: str) -> None:
         nonlocal last
-        if request.on_progress is not None and request.deadline.elapsed > last + REPORT_SECONDS:
+        if request.deadline.elapsed > last + REPORT_SECONDS:
             last = request.deadline.elapsed
-            request.on_progress(
-                Progress(
-                    title=request.title,
-                    limit=request.memory,
-                    seconds=last,
-                    activity=activity,
-                )
-            )
+            request.report_activity(activity, is_promising=False)
 
     return report
 
@@ -205,10 +198,7 @@ def _reachability_problem(
         raise UsageError(
             f"{type(model).__name__} is not an election: name the goal with --until NAME, a method of the model"
         )
-    return _query(runs, goal, solver), goal.name if until else DEFAULT_GOAL
 
-
-def _query(runs: RunGraph, goal: Atom, solver: MdpSolver | None = None) -> ReachabilityQuery:
     is_goal = goal_states(runs, goal)
     query = ReachabilityQuery(
         mdp=build_mdp(runs),
@@ -224,7 +214,7 @@ def _query(runs: RunGraph, goal: Atom, solver: MdpSolver | None = None) -> Reach
             f"a run may come to the horizon ({describe_bounds(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
-    return query
+    return query, goal.name if until else DEFAULT_GOAL
 
 
 def _goal_atom(model: Model, name: str) -> Atom:
@@ -277,14 +267,10 @@ def _parse_reward(runs: RunGraph, key: Any, steps: Any) -> RewardStructure:
     except UsageError as problem:
         raise ModelMistake(f"counted of {type(model).__name__}, {key!r}: {problem}", _EXAMPLE) from None
 
-    is_time = any(rule.name in rule_names and _is_tick(rule) for rule in model.rules)
+    is_time = any(rule.name in rule_names and is_tick(rule) for rule in model.rules)
     if is_time:  # real time also passes when some clocks miss the tick
         text = OR.join([text, *(rule.name for rule in model.rules if rule.function is Clocks.miss_tick)])
     return RewardStructure(key, runs.step_mask(text)[runs.graph.labels], is_time)
-
-
-def _is_tick(rule: Rule) -> bool:
-    return rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT
 
 
 def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
@@ -295,18 +281,22 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     """
     rules = runs.exploration.model.rules
     clock = timing_of(runs.exploration.model)
-    ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
-    urgent = _enabled_states(runs, [rule for rule in rules if clock.is_urgent(rule)])
-    untimed = query.before_goal & ~ticks & ~urgent
+    graph = runs.graph
 
-    tick = OR.join(rule.name for rule in rules if _is_tick(rule))
-    waiting = untimed | (query.costly_cycle_states(runs.step_mask(tick)[runs.graph.labels]) & ticks)
+    def steps_of(chosen: Iterable[Rule]) -> BoolArray:
+        names = OR.join(rule.name for rule in chosen)
+        return graph.labeled(runs.step_mask(names)) if names else np.zeros(graph.transitions, np.bool_)
+
+    ticks = steps_of(filter(is_tick, rules))
+    can_tick = graph.origins(ticks)
+    untimed = query.before_goal & ~can_tick & ~graph.origins(steps_of(filter(clock.is_urgent, rules)))
+    waiting = untimed | (query.costly_cycle_states(ticks) & can_tick)
 
     names = []
     if waiting.any():
-        slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
+        slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not is_tick(rule)]
         slow = [rule for rule in slow if not clock.is_urgent(rule)]
-        names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()]
+        names = [rule.name for rule in slow if (waiting & graph.origins(steps_of([rule]))).any()]
 
     if names:
         verb = "is" if len(names) == 1 else "are"
@@ -314,13 +304,3 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     if untimed.any():
         return "time may pass while no timer runs"
     return ""
-
-
-def _enabled_states(runs: RunGraph, rules: list[Rule]) -> BoolArray:
-    graph = runs.graph
-    if not rules:
-        return np.zeros(graph.states, np.bool_)
-
-    # The edges of a state are adjacent, so differences of prefix sums count the matching edges of each state.
-    prefix_sums = np.concatenate([[0], np.cumsum(runs.step_mask(OR.join(rule.name for rule in rules))[graph.labels])])
-    return np.asarray(np.diff(prefix_sums[graph.offsets]) > 0)

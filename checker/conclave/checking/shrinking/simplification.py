@@ -120,17 +120,55 @@ class _Presentation:
     def _described(self, verdict: Verdict) -> Verdict:
         if verdict.property in self._to_explain:
             verdict = self._with_diagnosis(self._in_time(self._explained, verdict))
-        return _with_shown_reason(verdict, self._states, self._temporal)
+        return self._with_shown_reason(verdict)
+
+    def _with_shown_reason(self, verdict: Verdict) -> Verdict:
+        """Describe a violation again if its run is shown as a timeline. The reason of an engine counts steps."""
+        trace = verdict.trace
+        if trace is None or verdict.outcome is not Outcome.VIOLATED or not Traits.of(trace.model).has_timeline:
+            return verdict
+
+        steps = Narrator.of(trace.model).step_wording(trace)
+        if verdict.property in self._states:
+            prop = self._states[verdict.property]
+            return replace(verdict, reason=why_refuted(prop, trace, verdict.is_shortest, steps))
+        if verdict.property in self._temporal:
+            from conclave.checking.verdicts.temporal import describe_violation  # it imports NumPy
+
+            return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
+        return verdict
 
     def _explained(self, verdict: Verdict) -> Verdict:
         target: Property | Formula | None = self._states.get(verdict.property)
         if verdict.property in self._temporal:
             _, target = self._temporal[verdict.property]
 
+        if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
+            return verdict
+        if verdict.is_almost_sure and random_rules_in_loop(verdict.trace):
+            return verdict  # The outcomes in this loop are not the cause.
+
         diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
+        model = self._result.model
+        cache = self._successors
         if diagnosis.model is not None:  # the shrunk run needs larger sizes, for which the cache is not valid
-            return _add_explanation(verdict, target, diagnosis.model, {}, diagnosis.needless)
-        return _add_explanation(verdict, target, self._result.model, self._successors, diagnosis.needless)
+            model = diagnosis.model
+            cache = {}
+        if verdict.beyond:
+            if verdict.trace.loop_start is not None:  # A changed loop would need a proof of its own.
+                return verdict
+            model = resized(model, size_overrides(verdict.trace.model))
+            cache = {}
+        check_deadlines()
+        if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
+            own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
+            if own is not None:
+                return replace(verdict, why="" if diagnosis.needless else own)
+
+        from conclave.engines.counterexamples.why_violated import explain_violation
+
+        explanation, trace = explain_violation(verdict.trace, target, model, cache, diagnosis.needless)
+        return replace(verdict, why=explanation, trace=trace)
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:
         diagnosis = self._diagnoses.get(verdict.property)
@@ -223,24 +261,6 @@ def _time_limit(result: Run, deadline: Deadline | None) -> Deadline:
     return Deadline(remaining + _GRACE_SECONDS)
 
 
-def _with_shown_reason(
-    verdict: Verdict, states: Mapping[str, Property], temporal: Mapping[str, tuple[TemporalProperty, Formula]]
-) -> Verdict:
-    """Describe a violation again if its run is shown as a timeline. The reason of an engine counts steps."""
-    trace = verdict.trace
-    if trace is None or verdict.outcome is not Outcome.VIOLATED or not Traits.of(trace.model).has_timeline:
-        return verdict
-
-    steps = Narrator.of(trace.model).step_wording(trace)
-    if verdict.property in states:
-        return replace(verdict, reason=why_refuted(states[verdict.property], trace, verdict.is_shortest, steps))
-    if verdict.property in temporal:
-        from conclave.checking.verdicts.temporal import describe_violation  # it imports NumPy
-
-        return replace(verdict, reason=describe_violation(trace, *temporal[verdict.property], steps))
-    return verdict
-
-
 def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verdict:
     from conclave.engines.counterexamples.false_parts.finding import with_false_parts
 
@@ -251,34 +271,6 @@ def _denormalize(verdict: Verdict) -> Verdict:
     if verdict.trace is None:
         return verdict
     return replace(verdict, trace=with_absolute_counters(verdict.trace))
-
-
-def _add_explanation(
-    verdict: Verdict,
-    target: Property | Formula | None,
-    model: Model,
-    cache: dict[State, list[StepOutcome]],
-    needless: frozenset[int],
-) -> Verdict:
-    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
-        return verdict
-    if verdict.is_almost_sure and random_rules_in_loop(verdict.trace):  # The outcomes in this loop are not the cause.
-        return verdict
-    if verdict.beyond:
-        if verdict.trace.loop_start is not None:  # A changed loop would need a proof of its own.
-            return verdict
-        model = resized(model, size_overrides(verdict.trace.model))
-        cache = {}
-    check_deadlines()
-    if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
-        own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
-        if own is not None:
-            return replace(verdict, why="" if needless else own)
-
-    from conclave.engines.counterexamples.why_violated import explain_violation
-
-    explanation, trace = explain_violation(verdict.trace, target, model, cache, needless)
-    return replace(verdict, why=explanation, trace=trace)
 
 
 def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:

@@ -7,6 +7,7 @@ decides only the violations that it has found.
 from __future__ import annotations
 
 import ast
+from bisect import bisect_left
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -150,18 +151,14 @@ class _SizeSearch:
 
     def _smallest(self, model: Model, size: Size) -> int:
         """Find the smallest sufficient value of ``size`` by bisection. Its value in ``model`` suffices."""
-        low = self._minimum[size]
-        high = _values(model)[size.name]
-        while low < high:
-            middle = (low + high) // 2
-            result = self._search(resized(model, {size.name: middle}))
+
+        def suffices(value: int) -> bool:
+            result = self._search(resized(model, {size.name: value}))
             if not result.holds and self._overflowed(result) is None:
                 raise GaveUp("no answer")
-            if result.holds:
-                high = middle
-            else:
-                low = middle + 1
-        return high
+            return result.holds
+
+        return bisect_left(range(_values(model)[size.name]), True, lo=self._minimum[size], key=suffices)
 
     def _first_search(self) -> Run:
         model = self._request.model
@@ -263,20 +260,17 @@ class _SizeSearch:
         except ModelMistake as mistake:
             sizes = {size.name: value for size, value in open_sizes(model).items() if size.keyword}
             sizes = {name: value for name, value in sizes.items() if name not in model.networks}
-            if not sizes:
-                raise mistake from None
-
-            largest = max(sizes.values())
+            largest = max(sizes.values(), default=0)
             for capacity in (largest, 4 * largest):
-                if set(sizes.values()) != {capacity}:
+                if any(value != capacity for value in sizes.values()):
                     with suppress(ModelMistake):
                         return self._search(resized(model, dict.fromkeys(sizes, capacity)))
             raise mistake from None
 
-    def _search(self, model: Model, engine: str = "", **changes: object) -> Run:
+    def _search(self, model: Model, **changes: object) -> Run:
         report = None if self._request.on_verdict is None else self._report
         request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
-        result = call_engine(request, engine or self._engine)
+        result = call_engine(request, self._engine)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         return result
 
@@ -297,8 +291,7 @@ class _SizeSearch:
         """Handle an infinite state space: search for shallow violations, and report the rest as unknown."""
         self._growth_reason = reason
         requested = {prop.name for prop in self._request.selection.states}
-        explores = self._engine == EXPLORER
-        options = {} if explores else self._request.options
+        options = {} if self._engine == EXPLORER else self._request.options
 
         is_sample = self._engine == SIMULATE and self._request.max_states is not None  # a further question of the plan
         for _ in range(1 if is_sample else _PROBE_ROUNDS):
@@ -308,13 +301,7 @@ class _SizeSearch:
             sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
             try:
                 larger = resized(result.model, sizes)
-                result = self._search(
-                    larger,
-                    EXPLORER if explores else "",
-                    options=options,
-                    max_states=_PROBE_STATES,
-                    is_endless=is_sample,
-                )
+                result = self._search(larger, options=options, max_states=_PROBE_STATES, is_endless=is_sample)
             except (ModelMistake, GaveUp):
                 break
 

@@ -13,38 +13,17 @@ from conclave.base.replace_file import replace_file
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import Property
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import CertificateNote, certificate_note
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Run, Verdict
 
 if TYPE_CHECKING:
     from conclave.engines.smt.certificate import CertificateSubject
-    from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
 
 CertificateWriter = Callable[["CertificateSubject"], str]
 
 SIZE_PREFIX = "size:"
 """Marks an open size among the parameters of a certificate."""
-
-
-def write_certificate(
-    path: Path, name: str, model: Model, prop: Property, goal: Callable[[], SafetyGoal], result: SymbolicResult
-) -> str:
-    """Write the certificate of a proof. Return "", or the reason why there is no certificate.
-
-    name: the name under which the model can be loaded.
-    goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
-    """
-    from conclave.engines.smt.certificate import certificate
-
-    if result.outcome is not Outcome.HOLDS:
-        return f"no certificate is written: {prop.name} is not proved"
-    if result.invariant is None:
-        return f"no certificate is written: the proof of {prop.name} is not an inductive invariant"
-
-    save_certificate(path, certificate(goal(), result.invariant, subject_with_sizes(name, model, prop.name)))
-    return ""
 
 
 def subject_with_sizes(name: str, model: Model, property_name: str) -> CertificateSubject:

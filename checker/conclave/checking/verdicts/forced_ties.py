@@ -13,10 +13,11 @@ import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, UInt32Array, region_of
+from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.liveness.run_graph import RunGraph
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZON
@@ -84,12 +85,12 @@ class _Game:
         moves = Moves.of(graph)
 
         random = tying_timeouts(model.rules)
-        is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK)[graph.labels]
-        is_drawn = is_tick | runs.labels_of(lambda rule: rule.method in random)[graph.labels]
+        passes_time = runs.labels_of(is_tick)[graph.labels]
+        is_drawn = passes_time | runs.labels_of(lambda rule: rule.method in random)[graph.labels]
         is_fair = runs.labels_of(lambda rule: rule.is_fair)[graph.labels]
-        is_untimed = ~is_tick & ~runs.labels_of(timing_of(model).is_urgent)[graph.labels]
+        is_untimed = ~passes_time & ~runs.labels_of(timing_of(model).is_urgent)[graph.labels]
         # If time cannot pass, chance need not let a timer expire: it may wait for the step that is due.
-        is_awaited = is_fair & ~is_untimed & ~moves.origins(is_tick)[moves.sources]
+        is_awaited = is_fair & ~is_untimed & ~moves.origins(passes_time)[moves.sources]
 
         self._scheduled = moves.where(~is_drawn)
         self._drawn = moves.where(is_drawn | is_awaited)

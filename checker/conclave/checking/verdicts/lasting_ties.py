@@ -12,6 +12,7 @@ import numpy as np
 from conclave.base.deadline import check_deadlines
 from conclave.checking.verdicts.forced_ties import Moves
 from conclave.engines.liveness.graph.csr import BoolArray, region_of
+from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.shapes import conjunction
@@ -19,7 +20,7 @@ from conclave.engines.liveness.run_graph import RunGraph
 from conclave.language.formulas.formula import Formula
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.timing import timing_of
 
 _LASTING: WeakKeyDictionary[RunGraph, BoolArray] = WeakKeyDictionary()
@@ -48,12 +49,12 @@ def _end_components_with_ties(runs: RunGraph, region: BoolArray, labels: BoolArr
     model = runs.exploration.model
     timing = timing_of(model)
     random = timing.random_timeouts(model.rules)
-    is_tick = runs.labels_of(lambda rule: rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT)
-    is_drawn = is_tick | runs.labels_of(lambda rule: rule.method in random and rule.kind is not RuleKind.FAULT)
+    passes_time = runs.labels_of(is_tick)
+    is_drawn = passes_time | runs.labels_of(lambda rule: rule.method in random and rule.kind is not RuleKind.FAULT)
     is_awaited = ~is_drawn & runs.labels_of(timing.is_urgent)
     is_tie = runs.labels_of(timing.is_random_tie)
     if timing.waits_for_halts:  # chance decides only whether a timeout joins the first, or any other step follows
-        is_tick = np.zeros_like(is_tick)
+        passes_time = np.zeros_like(passes_time)
         is_drawn = is_tie
         is_awaited = ~runs.labels.faults()
 
@@ -72,7 +73,7 @@ def _end_components_with_ties(runs: RunGraph, region: BoolArray, labels: BoolArr
         region = np.isin(component, component[moves.sources[ties & stays]])
 
         # If time cannot pass, chance need not let a timer expire: it may wait for a step that is due.
-        awaited = graph.labeled(is_awaited) & ~graph.origins(graph.labeled(is_tick))[moves.sources]
+        awaited = graph.labeled(is_awaited) & ~graph.origins(graph.labeled(passes_time))[moves.sources]
         leaks = moves.origins(drawn & ~moves.with_variants(stays))
         leaks |= moves.origins(awaited) & ~moves.origins(awaited & stays)
         if not (region & leaks & ~is_left_by_chance).any():

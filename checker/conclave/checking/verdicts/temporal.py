@@ -72,8 +72,8 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     # A lasso is judged by itself. Every other verdict is about all runs, of which a starved timeout hides some.
     is_about_all_runs = verdict.outcome is Outcome.HOLDS or (verdict.outcome is Outcome.VIOLATED and is_ctl(formula))
     timing = timing_of(runs.exploration.model)
-    if is_about_all_runs and timing.has_timeouts:
-        verdict = _unless_starved(runs, verdict)
+    if is_about_all_runs and timing.has_timeouts and (trace := starving_run(runs)) is not None:
+        verdict = starved(replace(verdict, trace=trace))
     if verdict.outcome is Outcome.HOLDS and not is_ctl(formula) and tying_timeouts(runs.exploration.model.rules):
         from conclave.checking.verdicts.endless_ties import unless_ties_are_endless
 
@@ -117,13 +117,8 @@ def _with_lasting_ties(runs: RunGraph, prop: TemporalProperty, verdict: Verdict)
     return confirm_violation(replace(verdict, vacuous=None), trace, prop, resolve_atoms(model, unexcused))
 
 
-def _unless_starved(runs: RunGraph, verdict: Verdict) -> Verdict:
-    """Return the verdict, or "unknown" with a fair run in which a timeout never expires."""
-    trace = starving_run(runs)
-    return verdict if trace is None else starved(replace(verdict, trace=trace))
-
-
 def starving_run(runs: RunGraph) -> Trace | None:
+    """Return a fair run in which a timeout never expires, if there is one."""
     model = runs.exploration.model
     if runs not in _STARVING_RUNS:
         formula = none_starves(model)
@@ -148,7 +143,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if prop.is_almost_sure and not result.holds:
         result, cut_trap = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
-        return _replay_violation(runs, prop, formula, result, verdict=verdict)
+        trace = _replay_result(runs, formula, result)
+        return confirm_violation(verdict, trace, prop, formula, is_trapped=prop.is_almost_sure)
 
     verdict = replace(verdict, vacuous=result.vacuous)
     if verdict.vacuous is None:
@@ -305,13 +301,6 @@ def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula
     standard = describe_standard_goal(type(runs.exploration.model), prop.name)
     missing = f"no state has {standard}" if standard else f"{describe_true(goal)} in no state"
     return f"{prop.name} holds only because runs get to the horizon: before it, {missing}"
-
-
-def _replay_violation(
-    runs: RunGraph, prop: TemporalProperty, formula: Formula, result: TemporalResult, verdict: Verdict
-) -> Verdict:
-    trace = _replay_result(runs, formula, result)
-    return confirm_violation(verdict, trace, prop, formula, is_trapped=prop.is_almost_sure)
 
 
 def _replay_result(runs: RunGraph, formula: Formula, result: TemporalResult) -> Trace:

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.checking.adapters.every_n.failed_proofs import failed_test, with_diagnosis
-from conclave.checking.adapters.every_n.lemma_file import lemma_methods
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.adapters.every_n.termination import Answer
 from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
@@ -63,7 +62,11 @@ class InvariantVerdicts:
         return replace(verdict, seconds=seconds), notes
 
     def guessed_methods(self, name: str) -> tuple[LemmaSource, Iterator[list[str]]]:
-        return lemma_methods(name, *self._prover.guessed_lemmas(self._proofs[name]))
+        from conclave.engines.every_n.invariants.lemma_source import LemmaSource
+
+        rules, lemmas = self._prover.guessed_lemmas(self._proofs[name])
+        source = LemmaSource(rules)
+        return source, (source.method(lemma, name) for lemma in lemmas)
 
     def _refutation(self, prop: Property) -> Verdict | None:
         if self._request.is_beside_explorer:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import keyword
 import os
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,8 +16,6 @@ from conclave.semantics.requests.request import Option
 
 if TYPE_CHECKING:
     from conclave.engines.every_n.invariants.lemma_source import LemmaSource
-    from conclave.engines.every_n.invariants.lemmas import Lemma
-    from conclave.engines.every_n.translation.transitions import TranslatedRules
 
 LEMMAS = Option[Path | None](
     name="lemmas",
@@ -40,15 +38,6 @@ def check_lemma_file(path: Path, model: type) -> None:
         raise UsageError(f"--lemmas would replace {path}, which it has not written: name another file")
     if (file := _file_of(model.__module__)) and file.name == path.name and not _is_shipped(model.__module__):
         raise UsageError(f"{path} could not import the model, whose file has the same name: try {path.stem}_proof.py")
-
-
-def lemma_methods(
-    property_name: str, rules: TranslatedRules, lemmas: Sequence[Lemma]
-) -> tuple[LemmaSource, Iterator[list[str]]]:
-    from conclave.engines.every_n.invariants.lemma_source import LemmaSource
-
-    source = LemmaSource(rules)
-    return source, (source.method(lemma, property_name) for lemma in lemmas)
 
 
 def write_lemma_file(path: Path, property_name: str, source: LemmaSource, guessed: Iterator[list[str]]) -> str:

@@ -66,19 +66,16 @@ class EndlessRuns:
         rules = runs.exploration.system.rules
         rule_of_label = runs.labels.rules()
 
-        def of_labels(values: list[bool]) -> BoolArray:
-            return np.asarray(np.array(values)[rule_of_label])
-
         self._sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
-        self._is_on_time = of_labels([rule.expiry is Expiry.ON_TIME for rule in rules])
-        self._is_guarded = of_labels([rule.name in guarded for rule in rules])
-        self._is_random = of_labels([chooses_at_random(rule) for rule in rules])
+        self._is_on_time = runs.labels_of(lambda rule: rule.expiry is Expiry.ON_TIME)
+        self._is_guarded = runs.labels_of(lambda rule: rule.name in guarded)
+        self._is_random = runs.labels_of(chooses_at_random)
 
         self._group_of_label: Int32Array = runs.fairness.group_of_label
         if isinstance(runs, QuotientGraph):  # along a path of representatives, the nodes change their names
             methods = [rule.method for rule in rules]
             self._group_of_label = np.array([methods.index(method) for method in methods], np.int32)[rule_of_label]
-        is_strong = of_labels([_is_strongly_fair(rule) for rule in rules])
+        is_strong = runs.labels_of(_is_strongly_fair)
         self._is_demanded = is_strong & (self._is_guarded | self._is_on_time)
 
     def lasting_transitions(self, excusing_steps: Collection[str], is_almost_sure: bool = False) -> BoolArray:
@@ -122,8 +119,7 @@ class EndlessRuns:
             is_served = np.zeros(component.size, np.bool_)
             is_served[component[sources[lasting & is_member[labels]]]] = True
 
-            is_enabled = np.zeros(component.size, np.bool_)
-            is_enabled[sources[(is_member & self._is_demanded)[labels]]] = True
+            is_enabled = self._runs.graph.origins((is_member & self._is_demanded)[labels])
             starves = (is_enabled & ~is_served[component])[sources]
             yield starves if self._is_guarded[is_member].all() else starves & self._is_on_time[labels]
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.bdd.engine import has_bdd_library, require_bdd_library
 from conclave.checking.adapters.explorer.engine import NO_SYMMETRY, ExplorerEngine
+from conclave.checking.asking.unknown import ran_out_of_memory
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.language.data.sizes import open_sizes
@@ -158,6 +159,5 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
 
     # The reduction keeps links short, so it may get along with the present sizes.
     has_overflow = any(verdict.overflow or verdict.exceeded for verdict in result.verdicts)
-    is_out_of_memory = any(verdict.cause is Cause.MEMORY for verdict in result.verdicts)
-    if not has_overflow and not is_out_of_memory:
+    if not has_overflow and not ran_out_of_memory(result):
         raise _Answered(result)

@@ -326,11 +326,7 @@ class ReducedCheck:
                 cancel_alarm()
 
         stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
-        for prop, _ in temporal:
-            if prop.name not in verdicts:
-                verdicts[prop.name] = builder.unknown(prop, stopped)
-
-        ordered = [verdicts[prop.name] for prop, _ in temporal]
+        ordered = [verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal]
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
 

@@ -11,7 +11,6 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 
 from conclave.base.deadline import Cause, GaveUp, OutOfTime
@@ -21,9 +20,10 @@ from conclave.checking.adapters.symbolic.query import SymbolicQuery, compile_que
 from conclave.checking.adapters.symbolic.temporal import TemporalCheck
 from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, timed_run
-from conclave.checking.verdicts.certificates import write_certificate
+from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.audit.random_runs import RandomRunAudit
+from conclave.engines.smt.certificate import certificate as certificate_text
 from conclave.engines.smt.effort import BOUNDED, Stage
 from conclave.engines.smt.goal import SymbolicResult
 from conclave.engines.smt.solvers import session
@@ -133,11 +133,19 @@ class _StagedCheck:
 
     def _with_certificate(self, path: Path, prop: Property, verdict: Verdict, result: SymbolicResult) -> Verdict:
         """Write the certificate, or note why there is none."""
+        if result.outcome is not Outcome.HOLDS:
+            self._notes.append(f"no certificate is written: {prop.name} is not proved")
+            return verdict
+        if result.invariant is None:
+            self._notes.append(f"no certificate is written: the proof of {prop.name} is not an inductive invariant")
+            return verdict
+
         engines = self._query.engines
-        goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
-        why_missing = write_certificate(path, self._request.name, self._request.model, prop, goal=goal, result=result)
-        self._notes.append(why_missing or certificate_note(path))
-        return verdict if why_missing else replace(verdict, certificate=path)
+        goal = engines.goal(engines.system.predicates[0], prop.scope)  # that may be slow, so it comes last
+        origin = subject_with_sizes(self._request.name, self._request.model, prop.name)
+        save_certificate(path, certificate_text(goal, result.invariant, origin))
+        self._notes.append(certificate_note(path))
+        return replace(verdict, certificate=path)
 
 
 def _out_of_time(request: Request, prop: Property | TemporalProperty, depth: int | None) -> Stop:
