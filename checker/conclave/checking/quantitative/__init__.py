@@ -2,5 +2,4 @@
 
 Start with ``message_bounds.py``: the minimum and maximum number of messages and steps. ``probabilities.py``
 computes probabilities and expected costs for models with random choices.
-``failover.py`` finds the longest time without a leader.
 """
