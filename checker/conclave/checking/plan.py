@@ -8,7 +8,6 @@ no end at all, and most drafts have a bug that the user's question shows at once
 """
 
 from collections.abc import Callable, Iterable
-from contextlib import closing
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -21,7 +20,7 @@ from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks, start_walks_with_counters
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
-from conclave.checking.further.longer_stalls import longer_stall
+from conclave.checking.further.longer_stalls import Restart, longer_stall
 from conclave.checking.further.more_early_timeouts import more_early_timeouts, start_any_timing
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.rivals import competing_candidates, start_rivals
@@ -34,7 +33,6 @@ from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.timing.assumptions import assumed_timing
 from conclave.checking.verdicts.certificates import without_overturned_certificates
-from conclave.language.model import Model
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
@@ -76,15 +74,15 @@ PLAN = (
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
-    weaker = WeakerQuestions(request, engine, run_check)
     background = Background(request.may_fork and (request.threads or usable_cores()) > 1)
     check = Check(request, engine, ask, background)
-    with background, closing(weaker), reusing_systems(), watching_compiler(request.model) as compiled:
+    weaker = WeakerQuestions(check, run_check)
+    with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check, weaker)
-        while isinstance(longer := longer_stall(check), Model):
-            check.request = replace(request, model=longer, on_verdict=None)
-            check.result = _as_given(check, weaker)
+        while isinstance(longer := longer_stall(check), Restart):
+            check.request = replace(request, model=longer.model, on_verdict=None)
+            check.result = decide(_as_given(check, weaker), longer.known)
         check.result = decide(check.result, longer)
 
         for question in PLAN:

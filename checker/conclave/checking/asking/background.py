@@ -79,8 +79,13 @@ class Process:
         self._entry = entry
         self._model = model
         self._started = time.perf_counter()
+        self.has_begun = False
         self.values: list[Any] = []
         self.worker = Worker(entry.question, serve_alone, is_scheduled=True)
+
+    def resume(self) -> None:
+        self.has_begun = True
+        self.worker.set_paused(False)
 
     def collect(self) -> None:
         """Add to ``values`` what has arrived."""
@@ -103,7 +108,7 @@ class Process:
             self.collect()
 
     def discard(self) -> None:
-        if not self.worker.is_finished:
+        if self.has_begun and not self.worker.is_finished:
             seconds = self.worker.processor_seconds or time.perf_counter() - self._started
             record(replace(self._entry, seconds=seconds, answer="not used", is_in_background=True))
         self.worker.stop()
@@ -128,11 +133,17 @@ class Background:
         def work() -> Iterator[object]:
             yield job.work()
 
-        if self.is_available and job.key not in self._processes:
-            with suppress(OSError, OutOfTime):
-                process = Process(new_entry(job.key.engine, job.model), work, job.model)
-                self._processes[job.key] = process
-                process.worker.set_paused(False)
+        is_new = self.is_available and job.key not in self._processes
+        if is_new and (process := self.fork(job.key, job.model, work)):
+            process.resume()
+
+    def fork(self, key: Key, model: Model, work: Callable[[], Iterator[object]]) -> Process | None:
+        """Return a paused process, in place of any with this key; None if none can start."""
+        if earlier := self._processes.pop(key, None):
+            earlier.discard()
+        with suppress(OSError, OutOfTime):
+            self._processes[key] = Process(new_entry(key.engine, model), work, model)
+        return self._processes.get(key)
 
     def has_answered(self, key: Key) -> bool:
         if process := self._processes.get(key):

@@ -91,4 +91,4 @@ def obstacle_of(sampled: Run) -> Cause | None:
         return Cause.INTERRUPT
     if any(verdict.cause is Cause.MEMORY for verdict in sampled.verdicts):
         return Cause.MEMORY
-    return Cause.TIME if sampled.is_cut_short else None
+    return Cause.TIME if sampled.lacked_resources else None

@@ -4,12 +4,14 @@ Silent runs (``situations.py``) tell the length of a plain count in a model of a
 search is repeated with twice the stall while a number takes new values; in a small model, while anything does.
 """
 
+from typing import NamedTuple
+
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
-from conclave.checking.evidence import Carries, Doubt, Evidence, Variant, if_cut_short
+from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.checking.questions import has_default_stall, with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.language.model import Model
@@ -25,9 +27,16 @@ _MAX_DOUBLINGS = 4
 """A count that decides nothing, such as a statistic, takes new values with every stall."""
 
 
+class Restart(NamedTuple):
+    """The check begins again with ``model``. The counterexamples that are ``known`` stay, even if the time ends."""
+
+    model: Model
+    known: list[Answer]
+
+
 @asking("length of a stall")
-def longer_stall(check: Check) -> Model | list[Evidence]:
-    """Return the model with which the check has to begin again, or else what is known of the present stall."""
+def longer_stall(check: Check) -> Restart | list[Evidence]:
+    """Return what is known of the present stall, unless the check needs a longer one."""
     found = check.result
     names = [proof.property for proof in check.proofs if rests_on_timing(proof)]
     if not has_default_stall(check.request.model) or check.request.selection.names.isdisjoint(names):
@@ -38,11 +47,11 @@ def longer_stall(check: Check) -> Model | list[Evidence]:
     if test is None:
         return _untested(names, found)
     if test.missing:
-        return with_more_patience(found.model, test.missing)
+        return _restart(with_more_patience(found.model, test.missing), check.result)
     return _double(check, names, found, test) if test.may_count else []
 
 
-def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Model | list[Evidence]:
+def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Restart | list[Evidence]:
     earlier = StallTest(0, 0, 0, may_count=True)
     for _ in range(_MAX_DOUBLINGS):
         is_counting = test.extremes > earlier.extremes
@@ -56,15 +65,20 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Mode
         except ModelMistake:  # its links may be too long to compile
             break
         if any(map(carries_over, doubled.answers(found))):
-            return found.model
+            return _restart(found.model, check.result, found)
 
         further = _test_of(found)
         if further is None or not found.is_complete:
             is_full = any(verdict.overflow for verdict in found.verdicts)  # the author has chosen that size
-            return _untested(names, found) if is_counting and not is_full else [*if_cut_short(found)]
+            is_open = found.interrupted or found.lacked_resources or (is_counting and not is_full)
+            return _untested(names, found) if is_open else []
         earlier = test
         test = further
     return []
+
+
+def _restart(model: Model, *searches: Run) -> Restart:
+    return Restart(model, [Answer(verdict, Carries.RUNS) for found in searches for verdict in found.verdicts])
 
 
 def _is_small(check: Check, found: Run) -> bool:

@@ -27,10 +27,12 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.rivals import present_timing, rival_timing
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import SIMULATE
+from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace_text import join_with_and
 
+_FEW_NODES = 3
+"""Beside a proof for every n, which ignores the given number."""
 _MAX_STATES = 500_000
 """With more, a model with many nodes loses more time in every check: see Paxos in ``python -m benchmarks --brief``.
 
@@ -40,7 +42,7 @@ The search is not skipped if it cannot end, since its first levels have violatio
 
 def start_rivals(check: Check) -> None:
     """Search beside the first question. Only open sizes would have to wait for its answer."""
-    rivals = _with_rivals(check.request)
+    rivals = _with_rivals(check)
     if rivals is not None and not open_sizes(rivals.model) and check.engine != SIMULATE:
         question = follow_up(check.request, rivals.model, _invariants(check.request), _MAX_STATES)
         check.background.start_search(question, partial(search_or_sample, check.ask))
@@ -48,7 +50,7 @@ def start_rivals(check: Check) -> None:
 
 def competing_candidates(check: Check) -> Iterator[Evidence]:
     request = check.request
-    rivals = _with_rivals(request)
+    rivals = _with_rivals(check)
     names = [proof.property for proof in check.proofs if proof.property in _invariants(request)]
     if not names or rivals is None:
         return
@@ -95,11 +97,12 @@ def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> It
     yield CutShort(cause is Cause.INTERRUPT)
 
 
-def _with_rivals(request: Request) -> Variant | None:
-    model = request.model
-    if asks_about_rivals(request):
+def _with_rivals(check: Check) -> Variant | None:
+    model = check.request.model
+    if asks_about_rivals(check.request):
+        nodes = {"n": _FEW_NODES} if check.engine == EVERY_N else {}
         with suppress(UsageError):  # a subclass may rule these values out
-            return Variant(type(model)(**{**model.parameters, **rival_timing(model)}), Carries.RUNS)
+            return Variant(type(model)(**{**model.parameters, **rival_timing(model), **nodes}), Carries.RUNS)
     return None
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from conclave.base.deadline import Cause
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Assumed, Carries, Doubt, Evidence, Variant
+from conclave.checking.evidence import Assumed, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
@@ -31,7 +31,9 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
 
     figure = result.failover or (None if result.starvation is None else result.starvation.failover)
     if figure is None:
-        explored = check.explore(model, [NO_STARVED_TIMEOUT.name]).verdict(NO_STARVED_TIMEOUT.name)
+        found = check.explore(model, [NO_STARVED_TIMEOUT.name])
+        yield from if_cut_short(found)
+        explored = found.verdict(NO_STARVED_TIMEOUT.name)
         if (figure := explored.failover) is None:
             yield _doubt(explored.reason, explored.cause)
             return
@@ -43,6 +45,7 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
         found = check.explore(with_ties.model, [TIME_LIMIT])
         yield _doubt(f"the time is {figure}", found.verdict(TIME_LIMIT).cause)
         yield from with_ties.answers(found)
+        yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])
 

@@ -11,11 +11,12 @@ from functools import partial
 from math import inf
 from typing import NamedTuple
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.asking.background import Process
+from conclave.checking.asking.background import Process, key_of
 from conclave.checking.asking.follow_up import Ask, as_search, follow_up
-from conclave.checking.asking.log import asking, new_entry
+from conclave.checking.asking.log import asking
+from conclave.checking.asking.search import Check
 from conclave.checking.evidence import (
     Answer,
     Carries,
@@ -66,15 +67,16 @@ class _Finding(NamedTuple):
 
 
 class WeakerQuestions:
-    """Those of one request. ``check`` takes a configuration to its final verdicts."""
+    """Those of one check. ``run_check`` takes a configuration to its final verdicts."""
 
-    def __init__(self, request: Request, engine: str, check: Ask) -> None:
+    def __init__(self, check: Check, run_check: Ask) -> None:
+        request = check.request
+        self._background = check.background
         self._request = request
-        self._check = lambda smaller: check(smaller, engine)
-        is_plain_search = engine in (AUTO, EXPLORER) and not request.options
+        self._check = lambda smaller: run_check(smaller, check.engine)
+        is_plain_search = check.engine in (AUTO, EXPLORER) and not request.options
         self._applies = request.is_single and is_plain_search and Traits.of(request.model).has_editable_rules
         self._process: Process | None = None
-        self._has_begun = False
 
     def watching(self, request: Request) -> Request:
         """Follow the search of the user's question."""
@@ -90,17 +92,12 @@ class WeakerQuestions:
         if self._process is None and (is_due or deadline.elapsed > _FORK_SECONDS):
             memory = int(_MEMORY_SHARE * self._request.memory)
             self._fork(replace(self._request, memory=memory, deadline=Deadline(deadline.seconds, deadline.started)))
-        if is_due and self._process is not None and not self._has_begun:
-            self._has_begun = True
-            self._process.worker.set_paused(False)
+        if is_due and self._process is not None and not self._process.has_begun:
+            self._process.resume()
 
     def pause(self) -> None:
         if self._process is not None:
             self._process.worker.set_paused(True)
-
-    def close(self) -> None:
-        if self._process is not None:
-            self._process.worker.stop()
 
     def evidence(self, result: Run) -> Iterator[Evidence]:
         if not self._applies:
@@ -125,17 +122,16 @@ class WeakerQuestions:
         remaining = self._request.deadline.remaining
         deadline = Deadline(min(_SECONDS_AFTERWARDS, inf if remaining is None else remaining))
         with interruptible(deadline):
-            if not self._has_begun:  # a new worker may have all the memory
-                self.close()
+            if self._process is None or not self._process.has_begun:  # a new worker may have all the memory
                 self._fork(replace(self._request, properties=names, deadline=deadline))
             if self._process is not None:
-                self._process.worker.set_paused(False)
+                self._process.resume()
                 self._process.wait()
 
     def _fork(self, request: Request) -> None:
-        with suppress(OSError, OutOfTime), asking(WEAKER):
-            entry = new_entry(EXPLORER, request.model)
-            self._process = Process(entry, partial(_findings, request, self._check), request.model)
+        work = partial(_findings, request, self._check)
+        with asking(WEAKER):
+            self._process = self._background.fork(key_of(EXPLORER, request.model, WEAKER), request.model, work)
 
 
 def is_unlikely_to_end(progress: Progress, elapsed: float, limit: float) -> bool:

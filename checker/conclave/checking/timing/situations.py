@@ -84,8 +84,10 @@ def _numbers(system: TransitionSystem) -> Iterator[Sequence[int]]:
         width = len(entry_type(model, name).leaves)
         held = _held_type(model, name)
         is_term = isinstance(held, CounterType) and held.spread <= _TERM_SPREAD
-        is_flag = isinstance(held, BoolType | EnumType) and len(cells) <= len(parties(model)) ** 2
-        if not (is_term or is_flag or holds_nodes(model, name)):
+        if isinstance(held, BoolType | EnumType):
+            if len(cells) > len(parties(model)) ** 2:  # more than one for each link may be the digits of a count
+                yield from ([cell] for cell in cells)
+        elif not is_term and not holds_nodes(model, name):
             yield from (cells[k::width] for k in range(width))
 
 

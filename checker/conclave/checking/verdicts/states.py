@@ -175,6 +175,8 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
     if cause is Cause.TIME:
         return Stop(cause, f"out of time {extent}; {advice_on(exploration, again)}")
+    if exploration.request.max_states is not None and not exploration.interrupted:
+        return Stop(Cause.NOT_NEEDED, f"the search reached its limit {extent}")
     return Stop(cause, f"interrupted {extent}; {again}, or {SMALLER}")
 
 

@@ -39,7 +39,7 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
         # Round down, so that 100 % means that every mutant is caught.
         verb = agreeing(counted, "is", "are")
         yield f"{100 * caught // counted} %: {caught} of {plural(counted, 'mutant')} {verb} caught"
-    else:
+    elif not tally[MutantStatus.LEFT_OUT]:
         yield "no mutant changes the behavior"
 
     by_property = Counter(m.failed_property for m in mutants if m.status is MutantStatus.CAUGHT)

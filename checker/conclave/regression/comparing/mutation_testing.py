@@ -10,8 +10,8 @@ configuration.
 
 import hashlib
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+from contextlib import closing, contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from enum import Enum
 from functools import partial
@@ -22,7 +22,7 @@ from typing import Any, TypeVar
 import numpy as np
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Cause, Deadline, GaveUp, NoProcessor, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, NoProcessor, OutOfTime, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.ray_cluster import RayCluster, open_cluster
 from conclave.base.sent_files import local_path
@@ -127,6 +127,7 @@ def run_mutants(
 
     Raise ``UsageError`` if the original model does not match its suite.
     """
+    deadline = Deadline(seconds)
     end_time = None if seconds is None else time.time() + seconds
     settings = [parameters, *(config.parameters for config in configurations)]
     omitted = [
@@ -142,13 +143,18 @@ def run_mutants(
     extra = [partial(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
 
     with _machines(cluster, seconds) as machines:
-        # An extra configuration is used only if the original was explored completely in it.
-        bases = [base for base in _results([*listed, *extra], machines) if base.fingerprint or not base.is_new]
+        try:
+            with time_limit(deadline), closing(_results([*listed, *extra], machines)) as baselines:
+                # An extra configuration is used only if the original was explored completely in it.
+                bases = [base for base in baselines if base.fingerprint or not base.is_new]
+        except OutOfTime:
+            yield from (MutantResult(mutant, MutantStatus.LEFT_OUT) for mutant in mutants)
+            return
         shuffled = Random(0).sample(mutants, len(mutants))
         yield from _results([partial(run_mutant, mutant, name, bases, end_time) for mutant in shuffled], machines)
 
 
-def _results(tasks: Sequence[Callable[[], R]], machines: RayCluster | None) -> Iterator[R]:
+def _results(tasks: Sequence[Callable[[], R]], machines: RayCluster | None) -> Generator[R, None, None]:
     if machines is not None:
         yield from map(await_result, [machines.submit(task) for task in tasks])
         return

@@ -1,0 +1,66 @@
+"""Wherever time, memory or Ctrl-C ends a search that a ✓ needs, a violated property does not hold."""
+
+from dataclasses import replace
+from itertools import count
+from pathlib import Path
+
+import pytest
+
+from conclave import Election, Map, Param, Range, check, rule, timeout
+from conclave.base.deadline import Interrupted, OutOfTime
+from conclave.checking.dispatch import dispatch
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.plan import follow_plan
+from conclave.checking.run_engine import run_engine
+from conclave.models.raft import Raft
+from conclave.semantics.requests.request import Request
+
+pytestmark = pytest.mark.soundness
+
+COUNTS = str(Path(__file__).parents[1] / "laws/cases/binary_count.py")
+
+
+@pytest.mark.parametrize("problem", [OutOfTime, Interrupted, MemoryError])
+@pytest.mark.parametrize("bind", [lambda: Raft(n=2, quorum=1), lambda: find_model(COUNTS)()], ids=["rivals", "stall"])
+def test_no_question_may_be_left_out(bind, problem):
+    request = Request(bind(), properties=["uniqueness"], threads=1)
+    for allowed in count(1):
+        answers = []
+
+        def ask(question, engine, answers=answers, allowed=allowed):
+            if len(answers) == allowed:
+                raise problem("it has ended")
+            answers.append(dispatch(question, engine))
+            return answers[-1]
+
+        result = follow_plan(replace(request), "explorer", ask, run_engine)
+        assert not result.holds
+        if any(answer.violated for answer in answers):
+            assert result.violated
+            break
+        assert result.interrupted == (problem is Interrupted)
+
+
+class Polls(Election):
+    """The polls never let the timeout expire, which would give two leaders."""
+
+    n = Param(3)
+    leads = Map(Election.Node, bool, initial=[True, False, False])
+    phase = Map(Election.Node, Range(101))
+
+    @rule(i=Election.Node)
+    def poll(self, i):
+        self.phase[i] = (self.phase[i] + 1) % 101
+
+    @timeout(i=Election.Node)
+    def take_over(self, i):
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+@pytest.mark.middle
+def test_a_starved_timeout_is_found_among_a_million_states():
+    result = check(Polls, early_timeouts=0, properties="uniqueness", engine="induction")
+    assert not result.holds and not result.interrupted
