@@ -15,6 +15,7 @@ from typing import Any
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
 from conclave.language.parameter_text import instantiate
+from conclave.language.timeouts.rivals import present_timing
 from conclave.regression.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.results.verdict import Outcome, Run
@@ -71,7 +72,9 @@ def cell(model: str, fault: Fault) -> str:
         return "not modeled"
 
     parameters = {"n": 3, **VARIANTS.get(model, {}), **fault.values}
-    recorded = [one for one in configurations() if (one.model, one.parameters) == (model, parameters)]
+    timing = dict(present_timing(find_model(model)()))  # a suite may state these defaults
+    own = (one for one in configurations() if one.model == model)
+    recorded = [one for one in own if timing | one.parameters == timing | parameters]
     assert recorded, f"record {parameters} in specs/{model}.toml"
     one = recorded[0]
 

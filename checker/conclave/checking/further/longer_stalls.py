@@ -48,11 +48,11 @@ def longer_stall(check: Check) -> Restart | list[Evidence]:
         return _untested(names, found)
     if test.missing:
         return _restart(with_more_patience(found.model, test.missing), check.result)
-    return _double(check, names, found, test) if test.may_count else []
+    return _double(check, names, found, test)
 
 
 def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Restart | list[Evidence]:
-    earlier = StallTest(0, 0, 0, may_count=True)
+    earlier = StallTest()
     for _ in range(_MAX_DOUBLINGS):
         is_counting = test.extremes > earlier.extremes
         if not is_counting and not (test.situations > earlier.situations and _is_small(check, found)):

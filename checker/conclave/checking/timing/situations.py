@@ -46,6 +46,11 @@ def examine_stall(exploration: Exploration) -> StallTest:
     lasting = {cell for cell in system.variable_cells if system.cells[cell].variable not in transient}
     stalls = {cell for links in timing.links.values() for cell in system.places[links.stall][1]}
     written = lasting.intersection(cell for step in own_steps(system) for cell in step.updates)
+    memory = [cell for cell in written if not holds_nodes(model, system.cells[cell].variable)]
+    bits = sum(mask.bit_count() for mask in exploration.native.layout.masks(memory))
+    if bits <= len(parties(model)):
+        return StallTest()  # names of nodes and one flag for each cannot count
+
     budget = {cell for cell in system.variable_cells if system.cells[cell].variable == SLOW_LINKS_LEFT}
     whole = _View(exploration, lasting | budget, stalls.intersection(system.variable_cells))
     states = whole.distinct(np.concatenate([*map(whole.distinct, _blocks(exploration))]))
@@ -55,10 +60,8 @@ def examine_stall(exploration: Exploration) -> StallTest:
     counts = counts_of(system) - transient
     together = whole.examples(states) if counts else []
     missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
-    memory = [cell for cell in written if not holds_nodes(model, system.cells[cell].variable)]
-    bits = sum(mask.bit_count() for mask in exploration.native.layout.masks(memory))
     extremes = _count_extremes(exploration, states, written, faults=lasting - written | budget)
-    return StallTest(max(missing, 0), len(states), extremes, may_count=bits > len(parties(model)))
+    return StallTest(max(missing, 0), len(states), extremes)
 
 
 def _count_extremes(exploration: Exploration, states: Words, written: set[int], faults: set[int]) -> int:

@@ -86,18 +86,16 @@ class Stop(NamedTuple):
 
 
 class StallTest(NamedTuple):
-    """What the states of a search say about the default stall.
+    """What the states of a search say about the default stall. All is 0 if the model cannot count.
 
     missing: the time by which a count outlasts it.
     situations: how many states there are, apart from their times and messages.
     extremes: how many values the numbers take only after faults.
-    may_count: whether the algorithm keeps more than names of nodes, and one flag for each node.
     """
 
-    missing: int
-    situations: int
-    extremes: int
-    may_count: bool
+    missing: int = 0
+    situations: int = 0
+    extremes: int = 0
 
 
 @dataclass(frozen=True, repr=False)

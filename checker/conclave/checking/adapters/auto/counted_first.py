@@ -37,6 +37,7 @@ class CountedFirst:
         self._search = search
         self._bounded_search = Attempt()
         self._counted_search = Attempt()
+        self._budget = Budget(has_many_states=True)
         self._is_tried = False
         self._has_all_states = False
         self._counted: Run | None = None
@@ -46,6 +47,7 @@ class CountedFirst:
             result = self._search(replace(self._request, on_progress=self._watch, on_partial_result=self._take_states))
             return replace(result, counted=self._counted)
         assert self._counted is not None
+        self._request.budget.drops_messages |= self._budget.drops_messages
         model = _with_capacities_of(self._counted.model, self._request.model)
         return replace(self._counted, model=model, sizes=(), counted=self._counted)
 
@@ -70,7 +72,7 @@ class CountedFirst:
         self._is_tried = True
 
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
-        question = replace(quiet, budget=Budget(has_many_states=True), asks_about_starvation=False)
+        question = replace(quiet, budget=self._budget, asks_about_starvation=False)
         with suppress(ModelMistake), self._counted_search, asking("with counters"):
             if covering := _covering_copy(request):
                 model, counters = covering

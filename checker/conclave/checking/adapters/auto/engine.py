@@ -14,7 +14,7 @@ from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_sta
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.asking.search import answer
-from conclave.checking.asking.unknown import memory_note
+from conclave.checking.asking.unknown import memory_note, with_skipped_properties
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine
@@ -24,6 +24,7 @@ from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.widened_model import has_within
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer.
@@ -54,7 +55,8 @@ class AutoEngine(Engine):
 
 
 def _search(request: Request) -> Run:
-    if not request.is_single or request.is_bounded or not timing_of(request.model).has_durations:
+    has_counted_copy = timing_of(request.model).has_durations and has_within(request.model)
+    if not request.is_single or request.is_bounded or not has_counted_copy:
         return check_with_open_sizes(request, EXPLORER)
     from conclave.checking.adapters.auto.counted_first import CountedFirst
 
@@ -84,5 +86,6 @@ def _check_with_solvers(request: Request) -> Run:
         compile_query(request, BOUNDED)  # fail early if compiling would take minutes
         request = replace(request, deadline=Deadline(SOLVER_SECONDS))
     result = answer(check_with_open_sizes, replace(request, options={TRY_PROOFS.name: True}), BOUNDED)
+    result = with_skipped_properties(request, BOUNDED, result)
     problem = too_many_initial(request.model, with_remedy=any(verdict.cause for verdict in result.verdicts))
     return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))

@@ -28,45 +28,38 @@ from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, POR, SIMU
 
 HEAD_START_SECONDS = 1.5
 """The explorer has this long whatever it forecasts. With less, the output of small checks varies from run to run.
-With more, the violation of ``paxos n=5 disk=false`` takes twice as long."""
-_SHORT_SECONDS = 6.0
-"""A search that ends by then works alone. Less slows ``zookeeper n=3``; more slows ``paxos-any-vote-taken-over``."""
+With more, ``vote.py n=5`` takes twice as long."""
+_SHORT_SECONDS = 7.0
+"""A search that ends by then works alone. Less slows ``zookeeper n=3``; more slows ``paxos n=5 crashes=1``."""
 PATIENCE_SECONDS = 120.0
-"""A longer search is hopeless. Less slows ``hasty.py n=5``. ``stopping.py`` waits this long for the other engines."""
-_OPENING_SECONDS = 4.0
+"""A longer search is hopeless. Less slows ``raft n=5``. ``stopping.py`` waits this long for the other engines."""
+_OPENING_SECONDS = 2.4
 """Then an engine has its ``long_share``. With less, ``simulate`` misses the lasso of ``paxos n=5 crashes=1``."""
 
 _TRIAL_SECONDS = 1.2
-"""The trial of ``por``. With less, it ends before ``vote.py n=5`` is decided. More is lost on ``tally.py n=5``."""
+"""The trial of ``por``. With less, it ends before ``vote.py n=5`` is decided."""
 _TRIAL_SHARE = 32.0
-"""Puts the trial before any search that it could shorten. Less slows ``chang-roberts n=14``."""
+"""Puts the trial before any search that it could shorten."""
 _HIGH_CONCURRENCY = 0.75
 """If this share of the pairs of steps commute, even a short search is interrupted for a trial.
-With less, ``paxos n=5 disk=false`` takes twice as long; with more, ``ring n=6`` does."""
+With more, ``ring n=6`` takes almost twice as long."""
 _QUICK_TRIAL_SECONDS = 0.5
 """What such a trial takes. With less, it interrupts searches that would end sooner; with more, ``ring n=6`` waits."""
 
 _PROMISE_FACTOR = 8.0
-"""Multiplies the share of a promising engine, and divides that of one that saves no time. Less slows ``raft n=5``."""
+"""Multiplies the share of a promising engine, and divides that of one that saves no time. Less slows ``vr.py``."""
 _PROMISING_SHARE = 24.0
 """The share of every promising engine beside a hopeless search. It is the same for all, since many still fail.
-Less slows ``zookeeper n=5`` by half, and more does that to ``kraft.py n=5``."""
+Less slows ``vote.py n=5`` by a third."""
 
-# The benchmark notices none of the following. ``tests/checking/portfolio/test_policy.py`` sets rough bounds on the time
-# that they give each engine, except for the first, which nothing tests.
+# The following are for ``python -m benchmarks.commands five-nodes``, whose questions are not among the recorded ones.
 
-_TIME_LIMIT_SHARE = 1 / 3
-"""A search is in reach if it expects to take this share of the limit. Forecasts are low: with more, time runs out."""
-_HOPELESS_SHARE = 0.5
-"""The share of a hopeless search, which may still find a counterexample. More delays every proof."""
 _FORECAST_SECONDS = 12.0
 """The explorer keeps up with promising engines for this long.
 With less, ``conclave run chang-roberts-tolerant n=5 crashes=1`` stays unknown."""
 
 _TIMED_SECONDS = 60.0
 """With durations, the explorer is favored for this long. With less, it is cut off in checks of five nodes."""
-_TIMED_OPENING_SECONDS = 2.0
-"""Meanwhile, ``simulate`` and ``por`` have this long to show their use. With less, they only compile."""
 _RUNNER_UP_SHARE = 0.5
 """The share of an engine that may still win. With less, ``every-n`` has under 16 s of a minute for a proof."""
 _OUTSIDER_SHARE = 1 / 32
@@ -91,8 +84,6 @@ class Outlook(Enum):
     SHORT = auto()
     """It will finish before another engine is likely to."""
     IN_REACH = auto()
-    DOUBTFUL = auto()
-    """It expects to finish, but with little time to spare."""
     HOPELESS = auto()
     """It has given up, or does not expect to finish."""
 
@@ -172,8 +163,6 @@ class Race:
         expected = self.explorer.expected_seconds
         if not self.is_searching or expected >= PATIENCE_SECONDS:
             return Outlook.HOPELESS
-        if expected >= _TIME_LIMIT_SHARE * self._time_limit:
-            return Outlook.DOUBTFUL
         if self._has_forecast and max(expected, self.explorer.seconds) < _SHORT_SECONDS:
             return Outlook.SHORT
         return Outlook.IN_REACH
@@ -203,13 +192,6 @@ class Race:
         has_rival = any(entrant.is_promising and entrant.name != POR for entrant in self.useful)
         return is_opening and has_rival and NO_MODEL_ERROR.name in self.undecided
 
-    @property
-    def _explorer_share(self) -> float:
-        if self._needs_better_forecast:
-            return _PROMISING_SHARE
-        is_in_vain = self.outlook is Outlook.HOPELESS and self.explorer.seconds >= _OPENING_SECONDS
-        return _HOPELESS_SHARE if is_in_vain and not self._is_explorer_favored else 1.0
-
     # The other engines.
 
     def tasks(self) -> list[Task]:
@@ -217,8 +199,10 @@ class Race:
         competing = [entrant for entrant in self.useful if self._competes(entrant)]
         for entrant in competing:
             entrant.share = self._share_of(entrant)
-            entrant.cores = self._cores_of(entrant)
-        self.explorer.share = self._explorer_share
+            # A trial that will probably win pauses the search, whose threads would slow it down.
+            is_favorite = self._is_concurrent and self._is_on_trial(entrant) and not self.is_open_to_all
+            entrant.cores = _PARALLEL_CORES if is_favorite else 1
+        self.explorer.share = _PROMISING_SHARE if self._needs_better_forecast else 1.0
         return [self.explorer, *competing]
 
     def _competes(self, entrant: Entrant) -> bool:
@@ -230,12 +214,6 @@ class Race:
 
     def _can_end_check(self, entrant: Entrant) -> bool:
         return self.undecided <= entrant.decidable
-
-    def _cores_of(self, entrant: Entrant) -> int:
-        """An early trial with better chances than the search pauses it, as its threads would slow the trial down."""
-        is_early_trial = self._is_on_trial(entrant) and not self.is_open_to_all
-        is_favorite = self._is_concurrent or self.outlook is Outlook.HOPELESS
-        return _PARALLEL_CORES if is_early_trial and is_favorite else 1
 
     def _share_of(self, entrant: Entrant) -> float:
         is_proof_enough = entrant.name == EVERY_N and self._can_end_check(entrant)
@@ -271,5 +249,5 @@ class Race:
 
 def _has_chance_with_durations(entrant: Entrant) -> bool:
     """``every-n`` leaves the clocks out, and its proof of safety is all that is left if the search fails."""
-    is_opening = entrant.name in (SIMULATE, POR) and entrant.seconds < _TIMED_OPENING_SECONDS
+    is_opening = entrant.name in (SIMULATE, POR) and entrant.seconds < _OPENING_SECONDS
     return entrant.name == EVERY_N or is_opening or entrant.is_promising
