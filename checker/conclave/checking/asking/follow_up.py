@@ -21,6 +21,8 @@ GRACE_SECONDS = 1.5
 """A test of "holds" may exceed the time limit by this much, which compiling a small model and sampling it take. With
 less, an engine that spends all the time on one property loses its proofs of the others.
 """
+FEW_STATES_FOR_STALLS = 100_000
+"""Twice the stall has about five times the states, so a larger search is repeated only if something counts."""
 SAMPLED_RUNS = 2_000
 """These take about as long as compiling a model with three nodes, so fewer would save little."""
 

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
@@ -21,8 +22,6 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, StallTest, Stop
 
 _MAX_STATES = 500_000
-_FEW_STATES = 100_000
-"""Twice the stall has about five times the states, so a larger search is not repeated."""
 _MAX_DOUBLINGS = 4
 """A count that decides nothing, such as a statistic, takes new values with every stall."""
 
@@ -83,7 +82,7 @@ def _restart(model: Model, *searches: Run) -> Restart:
 
 def _is_small(check: Check, found: Run) -> bool:
     """A search that skips messages has been long, however few states it counts."""
-    is_few = found.figures is not None and found.figures.states <= _FEW_STATES
+    is_few = found.figures is not None and found.figures.states <= FEW_STATES_FOR_STALLS
     return is_few and not check.request.budget.drops_messages
 
 

@@ -18,6 +18,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.checking.knowledge.owners import holds_nodes
 from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps
 from conclave.checking.timing.patience import Patience, patience_of
 from conclave.engines.liveness.graph.csr import BoolArray
@@ -59,10 +60,12 @@ class TimerProgress:
         periods = dict(sorted(patience.periods, reverse=True))  # the shortest of each method
         scalars = self._scalars() if steps.keys() - self._timing.waits.keys() else []
         ordered = [name for name in scalars if isinstance(entry_type(self._model, name), IntType | EnumType)]
+        ordered = [name for name in ordered if not holds_nodes(self._model, name)]
         cells = map(self._cells_of, [*ordered, *counts])
         groups = [*steps.values(), self._faults(), [*map(self._flag, scalars)], *cells, *timers.values()]
         values = self._evaluate(groups)
         masks = {step: next(values) > 0 for step in steps}
+        masks = {step: pair for step, pair in masks.items() if pair[0].any()}
 
         *faults, is_leaderless = next(values)
         situation = reduce(_numbered_pairs, faults, is_leaderless)

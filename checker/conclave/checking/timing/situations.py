@@ -13,6 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
+from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.knowledge.owners import holds_nodes
 from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps, read_in_silence
 from conclave.checking.timing.patience import Starts, patience_in
@@ -52,16 +53,19 @@ def examine_stall(exploration: Exploration) -> StallTest:
         return StallTest()  # names of nodes and one flag for each cannot count
 
     budget = {cell for cell in system.variable_cells if system.cells[cell].variable == SLOW_LINKS_LEFT}
-    whole = _View(exploration, lasting | budget, stalls.intersection(system.variable_cells))
+    faults = lasting - written | budget
+    counts = counts_of(system) - transient
+    reads = {process: read & lasting for process, read in read_in_silence(system).items()}
+    if counts or exploration.search.states <= FEW_STATES_FOR_STALLS:
+        whole = _View(exploration, lasting | budget, stalls.intersection(system.variable_cells))
+    else:  # the other cells would only cost time
+        whole = _View(exploration, faults.union(*reads.values(), *map(written.intersection, _numbers(system))))
     states = whole.distinct(np.concatenate([*map(whole.distinct, _blocks(exploration))]))
 
-    views = {process: _View(exploration, read & lasting) for process, read in read_in_silence(system).items()}
-    alone = {process: view.examples(states) for process, view in views.items()}
-    counts = counts_of(system) - transient
+    alone = {process: _View(exploration, read).examples(states) for process, read in reads.items()}
     together = whole.examples(states) if counts else []
     missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
-    extremes = _count_extremes(exploration, states, written, faults=lasting - written | budget)
-    return StallTest(max(missing, 0), len(states), extremes)
+    return StallTest(max(missing, 0), len(states), _count_extremes(exploration, states, written, faults))
 
 
 def _count_extremes(exploration: Exploration, states: Words, written: set[int], faults: set[int]) -> int:
@@ -118,7 +122,8 @@ class _View:
         self._flags = [field for cell in sorted(flags) for field in self._layout.places[cell].fields]
 
     def distinct(self, states: Words) -> Words:
-        keys = [*(states & self._mask).T[self._mask > 0], *(_values(states, flag) > 0 for flag in self._flags)]
+        keys = [states[:, word] & mask for word, mask in enumerate(self._mask) if mask]
+        keys += [_values(states, flag) > 0 for flag in self._flags]
         if not keys:
             return states[:1].copy()
         order = np.lexsort(keys)
