@@ -65,3 +65,11 @@ def test_a_bound_in_a_prompt_rule_gets_no_proof_whichever_values_mark_the_phases
     wide = Question(source.replace("spread=2)", "spread=24)")).about("uniqueness")
     assert answer(wide).verdicts["uniqueness"] == VIOLATED
     require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
+@pytest.mark.parametrize("age", [7, 23, 90])
+def test_an_answer_that_matters_only_at_some_age_gets_no_proof(age: int) -> None:
+    source = re.sub(r"spread=\d+", f"spread={age + 5}", case("stale_ack").source.replace(">= 10", f">= {age}"))
+    question = Question(source).about("uniqueness")
+    assert answer(question.given(longest_stall=100 * (age + 2))).verdicts["uniqueness"] == VIOLATED
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)

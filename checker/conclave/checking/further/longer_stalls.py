@@ -1,7 +1,7 @@
 """Finds out whether a proof is due to the end of the default stall.
 
 Silent runs (``situations.py``) tell the length of a plain count in a model of any size, but follow one schedule. So the
-search is repeated with twice the stall while a number takes new values; in a small model, while anything does.
+search is repeated with twice the stall while a variable takes new values; in a small model, while they combine anew.
 """
 
 from typing import NamedTuple
@@ -23,7 +23,7 @@ from conclave.semantics.results.verdict import Run, StallTest, Stop
 
 _MAX_STATES = 500_000
 _MAX_DOUBLINGS = 4
-"""A count that decides nothing, such as a statistic, takes new values with every stall."""
+"""A count without a limit takes new values with every stall."""
 
 
 class Restart(NamedTuple):
@@ -55,7 +55,7 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
     for _ in range(_MAX_DOUBLINGS):
         is_counting = test.extremes > earlier.extremes
         if not is_counting and not (test.situations > earlier.situations and _is_small(check, found)):
-            break
+            return []
         timing = timing_of(found.model)
         doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
         is_worth_waiting = is_counting and not check.result.violated
@@ -73,7 +73,7 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
             return _untested(names, found) if is_open else []
         earlier = test
         test = further
-    return []
+    return _untested(names, found) if test.extremes > earlier.extremes else []
 
 
 def _restart(model: Model, *searches: Run) -> Restart:
@@ -88,7 +88,7 @@ def _is_small(check: Check, found: Run) -> bool:
 
 def _untested(names: list[str], found: Run) -> list[Evidence]:
     cause = next((verdict.cause for verdict in found.verdicts if verdict.lacked_resources), None)
-    reason = "no violation with the default stall, but the search for a longer one did not end; give longest_stall="
+    reason = "no violation with the default stall, but a longer one may bring something new; give longest_stall="
     return [Doubt(names, Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.SHORT_STALL)), *if_cut_short(found)]
 
 

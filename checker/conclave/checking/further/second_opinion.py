@@ -1,4 +1,4 @@
-"""Has a short search by the explorer test the temporal proofs of other engines, for what only all states show.
+"""Has the explorer test the temporal proofs of other engines, for what only all states show.
 
 That is a recovery which every loss of the leader excuses, and a property which holds only because of the horizon,
 or of ties that chance does not stop.
@@ -23,7 +23,9 @@ from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 _RECOVERY = "recovery"
 _MAX_STATES = 200_000
-"""About a second with the state graph. More would cost ``por`` and ``bdd`` their lead in ``benchmarks.default``."""
+"""About a second with the state graph. More would cost ``por`` and ``bdd`` their lead in ``benchmarks.default``.
+Walks test the horizon of a larger model. Nothing else tests ties, so their search has no limit.
+"""
 
 
 def second_opinion(check: Check) -> Iterator[Evidence]:
@@ -38,10 +40,14 @@ def second_opinion(check: Check) -> Iterator[Evidence]:
     with suppress(ModelFault, ModelMistake):  # a prover may accept a larger model than the explorer does
         proofs = [v for v in proofs if v.horizon or has_ties or (v.property == _RECOVERY and _may_be_excused(model))]
         if proofs:
-            found = check.explore(model, [proof.property for proof in proofs], _MAX_STATES)
+            found = check.explore(model, [proof.property for proof in proofs], None if has_ties else _MAX_STATES)
             yield from if_cut_short(found)
             for proof in proofs:
-                yield from _opinion(proof, found.verdict(proof.property))
+                explored = found.verdict(proof.property)
+                if has_ties and explored.cause is not None and not explored.is_final:
+                    reason = f"it holds if ties stop, which only all states show: {explored.reason}"
+                    yield Doubt([proof.property], Stop(explored.cause, reason, Safeguard.LASTING_TIES))
+                yield from _opinion(proof, explored)
 
 
 def _opinion(proof: Verdict, explored: Verdict) -> Iterator[Evidence]:

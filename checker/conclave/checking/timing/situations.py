@@ -59,7 +59,7 @@ def examine_stall(exploration: Exploration) -> StallTest:
     if counts or exploration.search.states <= FEW_STATES_FOR_STALLS:
         whole = _View(exploration, lasting | budget, stalls.intersection(system.variable_cells))
     else:  # the other cells would only cost time
-        whole = _View(exploration, faults.union(*reads.values(), *map(written.intersection, _numbers(system))))
+        whole = _View(exploration, faults.union(*reads.values(), *map(written.intersection, _possible_counts(system))))
     states = whole.distinct(np.concatenate([*map(whole.distinct, _blocks(exploration))]))
 
     alone = {process: _View(exploration, read).examples(states) for process, read in reads.items()}
@@ -69,14 +69,14 @@ def examine_stall(exploration: Exploration) -> StallTest:
 
 
 def _count_extremes(exploration: Exploration, states: Words, written: set[int], faults: set[int]) -> int:
-    """Count the values that numbers take only after faults, once for each combination of faults."""
+    """Count the values that variables take only after faults, once for each combination of faults."""
     layout = exploration.native.layout
     mask = np.array(layout.masks(faults), np.uint64)
     initial = next(_blocks(exploration))[0]
     is_faultless = (states & mask == initial & mask).all(axis=1)
     suffered = np.unique(states & mask, axis=0, return_inverse=True)[1].ravel()
     count = 0
-    for cells in _numbers(exploration.system):
+    for cells in _possible_counts(exploration.system):
         fields = [field for cell in written.intersection(cells) for field in layout.places[cell].fields]
         values = np.array([_values(states, field) for field in fields]).reshape(len(fields), len(states))
         for value in np.setdiff1d(values, values[:, is_faultless]):
@@ -84,16 +84,15 @@ def _count_extremes(exploration: Exploration, states: Words, written: set[int], 
     return count
 
 
-def _numbers(system: TransitionSystem) -> Iterator[Sequence[int]]:
-    """Yield the cells that may count far, grouped by their meaning. A flag, a role, a node and a term may not."""
+def _possible_counts(system: TransitionSystem) -> Iterator[Sequence[int]]:
+    """Yield the cells that may count far, grouped by their meaning. Nodes and terms are left out."""
     model = system.model
     for name, (_, cells) in system.places.items():
         width = len(entry_type(model, name).leaves)
         held = _held_type(model, name)
         is_term = isinstance(held, CounterType) and held.spread <= _TERM_SPREAD
-        if isinstance(held, BoolType | EnumType):
-            if len(cells) > len(parties(model)) ** 2:  # more than one for each link may be the digits of a count
-                yield from ([cell] for cell in cells)
+        if isinstance(held, BoolType | EnumType) and len(cells) > len(parties(model)) ** 2:
+            yield from ([cell] for cell in cells)  # more than one for each link may be the digits of a count
         elif not is_term and not holds_nodes(model, name):
             yield from (cells[k::width] for k in range(width))
 
