@@ -241,7 +241,7 @@ def test_the_architecture_quotes_a_real_plan(capsys, monkeypatch):
 @pytest.mark.middle
 def test_a_proof_for_every_n_tests_a_property_once_in_an_infinite_instance(monkeypatch):
     # Model errors have a search of their own, which the log does not tell apart.
-    monkeypatch.setattr("conclave.checking.adapters.every_n.engine.find_model_error", lambda _: None)
+    monkeypatch.setattr("conclave.checking.adapters.every_n.proving.find_model_error", lambda _: None)
     source = """
 from conclave import *
 

@@ -1,4 +1,4 @@
-"""The plan of a check: the user's question, and then those of ``PLAN``. ``conclave run --plan`` prints what was asked.
+"""The plan of a check: the user's question, and then those of ``plan_of``. ``conclave run --plan`` prints them.
 
 Each further question yields evidence, from which ``decision.py`` revises the verdicts. It asks only about the
 properties that it can still change, and starts with the sizes that the first question has found.
@@ -7,7 +7,7 @@ The strongest question does not come first, though its *holds* would settle the 
 no end at all, and most drafts have a bug that the user's question shows at once, with the simplest run.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -20,22 +20,18 @@ from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks, start_walks_with_counters
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
-from conclave.checking.further.longer_stalls import Restart, longer_stall
-from conclave.checking.further.more_early_timeouts import more_early_timeouts, start_any_timing
 from conclave.checking.further.remarks import remarks
-from conclave.checking.further.rivals import competing_candidates, start_rivals
-from conclave.checking.further.second_opinion import second_opinion
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
-from conclave.checking.further.starvation import starved_timeouts, starves_as_given
-from conclave.checking.further.stopped_time import stopped_time
-from conclave.checking.further.tied_outages import tied_outages
 from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
-from conclave.checking.timing.assumptions import assumed_timing
+from conclave.checking.questions import asks_about_rivals, has_default_stall, starves_as_given
+from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
 
 
@@ -52,24 +48,44 @@ class Question(NamedTuple):
     start_ahead: Callable[[Check, Run], None] | None = None
 
 
-PLAN = (
-    # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
-    Question("second opinion", second_opinion),
+def plan_of(check: Check) -> Iterator[Question]:
+    """Yield the further questions. Imports are most of the time of a small check, which needs few of them."""
+    request = check.request
+    if check.engine != EXPLORER and request.selection.temporal:
+        from conclave.checking.further.second_opinion import second_opinion
+
+        # Is a temporal proof of another engine vacuous, or due to the horizon? Only the state graph shows that.
+        yield Question("second opinion", second_opinion)
+
     # Does a property that holds up to the horizon fail behind it?
-    Question("beyond the horizon", beyond_horizon, start_first_walks, start_walks_with_counters),
-    # Does a bound stop time before a timer has run out?
-    Question("stopped time", stopped_time),
-    # Does the limit on the time without a leader hold in the outages with a tie, too?
-    Question("outages with ties", tied_outages),
-    # If their number is left open, does a property hold with any number of early timeouts, or else with three or two?
-    Question("more early timeouts", more_early_timeouts, start_ahead=start_any_timing),
-    # Do the invariants of a synchronous model hold if several nodes become candidates at once?
-    Question("competing candidates", competing_candidates, start_rivals),
-    # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
-    Question("starved timeouts", starved_timeouts),
-    # On which timing do the remaining proofs rest?
-    Question("timing", assumed_timing),
-)
+    yield Question("beyond the horizon", beyond_horizon, start_first_walks, start_walks_with_counters)
+
+    if has_clock(request.model):
+        from conclave.checking.further.stopped_time import stopped_time
+        from conclave.checking.further.tied_outages import tied_outages
+
+        # Does a bound stop time before a timer has run out?
+        yield Question("stopped time", stopped_time)
+        # Does the limit on the time without a leader hold in the outages with a tie, too?
+        yield Question("outages with ties", tied_outages)
+
+    if timing_of(request.model).has_timeouts:
+        from conclave.checking.further.more_early_timeouts import more_early_timeouts, start_any_timing
+        from conclave.checking.further.starvation import starved_timeouts
+        from conclave.checking.timing.assumptions import assumed_timing
+
+        # If their number is left open, does a property hold with any number of them, or else with three or two?
+        yield Question("more early timeouts", more_early_timeouts, start_ahead=start_any_timing)
+        # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
+        yield Question("starved timeouts", starved_timeouts)
+        # On which timing do the remaining proofs rest?
+        yield Question("timing", assumed_timing)
+
+    if asks_about_rivals(request):
+        from conclave.checking.further.rivals import competing_candidates, start_rivals
+
+        # Do the invariants of a synchronous model hold if several nodes become candidates at once?
+        yield Question("competing candidates", competing_candidates, start_rivals)
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
@@ -80,12 +96,10 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check, weaker)
-        while isinstance(longer := longer_stall(check), Restart):
-            check.request = replace(request, model=longer.model, on_verdict=None)
-            check.result = decide(_as_given(check, weaker), longer.known)
-        check.result = decide(check.result, longer)
+        if has_default_stall(request.model):
+            _settle_stall(check, weaker)
 
-        for question in PLAN:
+        for question in plan_of(check):
             with asking(question.name):
                 check.result = decide(check.result, question.evidence(check))
         check.result = decide(check.result, weaker.evidence(check.result))
@@ -111,15 +125,25 @@ def _as_given(check: Check, weaker: WeakerQuestions) -> Run:
         return Checker.of(result.model).explain_growth(result)
 
 
+def _settle_stall(check: Check, weaker: WeakerQuestions) -> None:
+    """Ask the user's question again while its default stall turns out too short."""
+    from conclave.checking.further.longer_stalls import Restart, longer_stall
+
+    while isinstance(longer := longer_stall(check), Restart):
+        check.request = replace(check.request, model=longer.model, on_verdict=None)
+        check.result = decide(_as_given(check, weaker), longer.known)
+    check.result = decide(check.result, longer)
+
+
 def _start_at_once(check: Check) -> None:
-    for question in PLAN:
+    for question in plan_of(check):
         if question.start_at_once is not None and check.background.is_available:
             with asking(question.name):
                 question.start_at_once(check)
 
 
 def _start_ahead(check: Check, of_states: Run) -> None:
-    for question in PLAN:
+    for question in plan_of(check):
         if question.start_ahead is not None and check.background.is_available and of_states.is_complete:
             with asking(question.name):
                 question.start_ahead(check, of_states)

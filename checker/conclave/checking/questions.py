@@ -15,6 +15,7 @@ from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.clock import PATIENCE
+from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
@@ -76,6 +77,13 @@ def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQues
         return []
     searches = [TimingQuestion(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
     return [*searches, TimingQuestion(model, UNLIMITED, SIMULATE)]
+
+
+def starves_as_given(request: Request) -> bool:
+    """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
+    model = request.model
+    is_same = not further_questions(model, request.is_bounded)
+    return timing_of(model).has_timeouts and is_same and not fairness_for_starvation(model)
 
 
 def asks_about_rivals(request: Request) -> bool:

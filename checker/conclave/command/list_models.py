@@ -55,7 +55,7 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _show_every_n(models: Mapping[str, type[Any]]) -> None:
-    from conclave.checking.adapters.every_n.engine import translation_error
+    from conclave.checking.adapters.every_n.proving import translation_error
 
     width = max(map(len, models))
     for name, model in models.items():

@@ -272,7 +272,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
     # Translating takes a second or two, and every shipped model that has lemmas passes.
     if type(request.model).__module__.rpartition(".")[0] != "conclave.models":
-        from conclave.checking.adapters.every_n.engine import translation_error
+        from conclave.checking.adapters.every_n.proving import translation_error
 
         if translation_error(request.model) is not None:
             return result

@@ -157,7 +157,7 @@ EARLIER_REVISIONS = {
 @pytest.mark.parametrize("revision", EARLIER_REVISIONS)
 def test_no_certificate_outlasts_a_violation_with_more_early_timeouts(tmp_path, monkeypatch, revision):
     earlier = plan.Question("earlier", lambda check: [*map(EARLIER_REVISIONS[revision], check.result.verdicts)])
-    monkeypatch.setattr(plan, "PLAN", (earlier, *plan.PLAN))
+    monkeypatch.setattr(plan, "plan_of", lambda check, usual=plan.plan_of: [earlier, *usual(check)])
     model, path = tmp_path / "second_try.py", tmp_path / "proof.smt2"
     model.write_text(SECOND_TRY)
     run = check(str(model), n=2, engine="induction", properties="uniqueness", options={"certificate": path})

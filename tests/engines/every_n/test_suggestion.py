@@ -2,7 +2,7 @@
 
 import pytest
 
-from conclave.checking.adapters.every_n.engine import translation_error
+from conclave.checking.adapters.every_n.proving import translation_error
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
 from conclave.language.classes.marks import LEMMA, MEASURE, marked_names

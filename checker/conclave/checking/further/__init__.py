@@ -1,6 +1,6 @@
 """The questions that follow the user's, one in each file. Start with ``plan.py``, which has their order.
 
 A question takes a ``Check``, searches variants of its model with ``asking/search.py``, and yields evidence. It changes
-no verdict: ``decision.py`` does. To add one, give it a file here and a line in ``PLAN``. If it can withhold a proof
+no verdict: ``decision.py`` does. To add one, give it a file here and a line in ``plan_of``. If it can withhold a proof
 that a suite may have recorded, it also needs a ``Safeguard``.
 """

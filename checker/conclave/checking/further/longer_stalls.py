@@ -13,7 +13,7 @@ from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
-from conclave.checking.questions import has_default_stall, with_more_patience
+from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -38,7 +38,7 @@ def longer_stall(check: Check) -> Restart | list[Evidence]:
     """Return what is known of the present stall, unless the check needs a longer one."""
     found = check.result
     names = [proof.property for proof in check.proofs if rests_on_timing(proof)]
-    if not has_default_stall(check.request.model) or check.request.selection.names.isdisjoint(names):
+    if check.request.selection.names.isdisjoint(names):
         return []
     if _test_of(found) is None:
         found = check.explore(found.model, [NO_MODEL_ERROR.name], _MAX_STATES)

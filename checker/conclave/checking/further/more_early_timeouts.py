@@ -28,7 +28,6 @@ from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_qu
 from conclave.checking.timing.assumptions import notes_on_first_budget
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
@@ -70,10 +69,9 @@ def start_any_timing(check: Check, of_states: Run) -> None:
 
 def more_early_timeouts(check: Check) -> Iterator[Evidence]:
     """Also note in ``check`` which budget is covered for each property."""
-    if timing_of(check.request.model).has_timeouts:
-        yield from notes_on_first_budget(check.result)
-        if further_questions(check.request.model, check.request.is_bounded):
-            yield from _Search(check).evidence()
+    yield from notes_on_first_budget(check.result)
+    if further_questions(check.request.model, check.request.is_bounded):
+        yield from _Search(check).evidence()
 
 
 def _witnesses(request: Request) -> set[str]:

@@ -21,7 +21,6 @@ from conclave.checking.evidence import (
     Evidence,
     Variant,
 )
-from conclave.checking.questions import asks_about_rivals
 from conclave.language.data.sizes import open_sizes
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
@@ -99,10 +98,9 @@ def _untried(check: Check, names: list[str], competing: str, cause: Cause) -> It
 
 def _with_rivals(check: Check) -> Variant | None:
     model = check.request.model
-    if asks_about_rivals(check.request):
-        nodes = {"n": _FEW_NODES} if check.engine == EVERY_N else {}
-        with suppress(UsageError):  # a subclass may rule these values out
-            return Variant(type(model)(**{**model.parameters, **rival_timing(model), **nodes}), Carries.RUNS)
+    nodes = {"n": _FEW_NODES} if check.engine == EVERY_N else {}
+    with suppress(UsageError):  # a subclass may rule these values out
+        return Variant(type(model)(**{**model.parameters, **rival_timing(model), **nodes}), Carries.RUNS)
     return None
 
 

@@ -12,14 +12,12 @@ from conclave.checking.asking.search import Check, search
 from conclave.checking.asking.unknown import starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
-from conclave.checking.questions import further_questions
 from conclave.language.data.sizes import resized
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Pace
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
@@ -44,8 +42,6 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
     """Doubt the verdicts about all runs if a timeout can starve, since what follows it is missing from them."""
     request = check.request
     result = check.result
-    if not timing_of(request.model).has_timeouts:
-        return
     for name, violation in result.violated.items():
         if reason := describe_starvation(violation.trace):  # such a loop is no counterexample
             yield Doubt([name], Stop(Cause.INCONCLUSIVE, reason))
@@ -70,13 +66,6 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
     elif found is None or is_unfinished(found):
         yield CutShort(found is not None and found.cause is Cause.INTERRUPT and request.deadline.remaining != 0)
         yield from (Assumed(name, [NONE_STARVES]) for name in budgets)
-
-
-def starves_as_given(request: Request) -> bool:
-    """Return whether the question about starved timeouts is about the same states and fairness as the user's."""
-    model = request.model
-    is_same = not further_questions(model, request.is_bounded)
-    return timing_of(model).has_timeouts and is_same and not fairness_for_starvation(model)
 
 
 def _ask_about_starvation(

@@ -33,8 +33,6 @@ from conclave.semantics.traces.trace_text import join_with_or
 def stopped_time(check: Check) -> Iterator[Evidence]:
     request = check.request
     result = check.result
-    if not has_clock(request.model):
-        return
     # The copy with counters covers more runs, perhaps all.
     proofs = [result.holding_with_counters.get(proof.property, proof) for proof in check.proofs]
     outrun = {proof.property: proof.outrun for proof in proofs}

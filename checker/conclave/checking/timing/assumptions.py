@@ -24,8 +24,6 @@ RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; le
 def assumed_timing(check: Check) -> Iterator[Evidence]:
     """Limit each *holds* to the timing that was checked."""
     model = check.request.model
-    if not timing_of(model).has_timeouts:
-        return
     budget = budget_of(model)
     assert budget is not None
     linear = {prop.name for prop, formula in check.request.selection.temporal if not is_ctl(formula)}

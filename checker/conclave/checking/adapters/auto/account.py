@@ -59,7 +59,7 @@ def _refuses(entrant: Entrant, model: Model) -> bool:
     if entrant.name != EVERY_N:
         return False
 
-    from conclave.checking.adapters.every_n.engine import translation_error
+    from conclave.checking.adapters.every_n.proving import translation_error
 
     return translation_error(model) is not None
 
