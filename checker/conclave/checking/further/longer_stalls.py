@@ -1,6 +1,6 @@
 """Finds out whether a proof is due to the end of the default stall.
 
-Silent runs (``situations.py``) tell the length of a plain count in a model of any size, but follow one schedule. So the
+Silent runs (``timing/situations.py``) tell the length of a plain count in any model, but follow one schedule. So the
 search is repeated with twice the stall while a variable takes new values; in a small model, while they combine anew.
 """
 
@@ -68,8 +68,7 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
 
         further = _test_of(found)
         if further is None or not found.is_complete:
-            is_full = any(verdict.overflow for verdict in found.verdicts)  # the author has chosen that size
-            is_open = found.interrupted or found.lacked_resources or (is_counting and not is_full)
+            is_open = found.interrupted or found.lacked_resources or is_counting
             return _untested(names, found) if is_open else []
         earlier = test
         test = further
