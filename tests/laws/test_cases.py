@@ -72,6 +72,10 @@ VERDICTS = [
     ("timer_set", {"partitions": 1}, "uniqueness", NO_PROOF),
     ("timer_stamps", {"partitions": 1}, "uniqueness", NO_PROOF),
     ("adaptive_timeout", {}, "uniqueness", {HOLDS}),
+    ("narrow_stale_ack", {}, "uniqueness", NO_PROOF),
+    ("numbered_leaky_count", {}, "uniqueness", NO_PROOF),
+    ("term_gap", {}, "uniqueness", NO_PROOF),
+    pytest.param("late_boot", {}, "uniqueness", NO_PROOF, marks=pytest.mark.middle),
     ("prompt_phases", {}, "uniqueness", NO_PROOF),
 ]
 

@@ -66,6 +66,9 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         if any(map(carries_over, doubled.answers(found))):
             return _restart(found.model, check.result, found)
 
+        if any(v.outrun for v in found.verdicts) and not any(proof.outrun for proof in check.proofs):
+            return _untested(names, found)  # a bound ends the longer stall, and hides what would come
+
         further = _test_of(found)
         if further is None or not found.is_complete:
             is_open = found.interrupted or found.lacked_resources or is_counting

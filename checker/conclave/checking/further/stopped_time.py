@@ -66,7 +66,8 @@ def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
         return True
     from conclave.checking.timing.patience import patience_of
 
-    return bool(patience_of(model).counts)
+    patience = patience_of(model)
+    return bool(patience.counts) or name in patience.periodic
 
 
 def _urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], bool] = bool) -> list[str]:
@@ -96,7 +97,7 @@ def _stop(request: Request, proof: Verdict, pairs: tuple[tuple[str, str], ...]) 
         remedy = f"widen the bound ({describe_bounds(proof.limits)}) until that fits"
         if not timer:
             problem = f"time stops when a bound cuts off {step}, which limits how long a fault can last"
-            remedy = "let no number grow with each heartbeat"
+            remedy = "let no number grow with each heartbeat, or widen the bound until a whole stall fits"
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept it with --bounded", Safeguard.STOPPED_TIME)
 
 

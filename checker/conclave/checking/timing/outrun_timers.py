@@ -51,7 +51,7 @@ class TimerProgress:
         """Yield each step that is cut off, with each timer that its bound outruns.
 
         Without durations, nothing tells how long the nodes count. So a bound that a leader uses up in the ordinary
-        course ends each fault too early. It comes with "" for a timer.
+        course ends each fault too early. So does one that ends the heartbeats during a stall. Both have "" for a timer.
         """
         steps = self._cut_and_taken()
         timers = self._timers()
@@ -68,6 +68,7 @@ class TimerProgress:
         masks = {step: pair for step, pair in masks.items() if pair[0].any()}
 
         *faults, is_leaderless = next(values)
+        is_stalled = faults[-1] > 0
         situation = reduce(_numbered_pairs, faults, is_leaderless)
         at_each_flag = [_numbered_pairs(situation, row) for row in next(values)]
         phases = [_numbered_pairs(situation, row) for _ in ordered for row in np.sort(next(values), axis=0)]
@@ -95,6 +96,10 @@ class TimerProgress:
                     is_outrun |= self._is_slower(timer, duration, ranked[:, is_cut], periods[step])
                 if is_outrun:
                     yield step, timer
+
+        for step in sorted(masks.keys() & patience.periodic):
+            if (masks[step][0] & is_stalled).any():
+                yield step, ""
 
         is_faultless = np.all([row == row[0] for row in faults], axis=0)
         if self._has_leaders and not self._timing.has_durations and not is_faultless.all():
@@ -189,9 +194,9 @@ class TimerProgress:
         names = [name for name in system.places if name == SLOW_LINKS_LEFT or name not in self._written | of_time]
         faults = [reduce(terms.add, self._cells_of(name), terms.int(0)) for name in names]
         stalls = (left for links in self._timing.links.values() for left in self._cells_of(links.stall))
-        faults.append(terms.or_(*map(terms.truth, stalls)))
+        is_stalled = terms.or_(*map(terms.truth, stalls))
         is_elected = system.compile_predicate("elected", elected).value if self._has_leaders else terms.false
-        return [terms.int(0), *(fault for fault in faults if not fault.is_const), terms.not_(is_elected)]
+        return [*(fault for fault in faults if not fault.is_const), is_stalled, terms.not_(is_elected)]
 
     def _cells_of(self, variable: str) -> list[Expr]:
         return [*map(self._cell, self._system.places[variable][1])]

@@ -52,6 +52,8 @@ _MAX_QUIET_EVENTS = 200
 """Without news, for a run that is not seen to repeat: one with nested counts, or with periods out of step."""
 _FEW_QUIET_EVENTS = 25
 """The same once a run with the same timers has used up that many."""
+_MAX_TERM_GAP = 2
+"""A term overtakes that of any message within so many rounds. A node that waits for a larger gap counts."""
 _MIN_JUMP = 10
 """Fewer rounds beside a slower timer are taken one by one, so that the loop of both timers is seen."""
 
@@ -140,6 +142,8 @@ class _Survey:
         """One of each kind."""
         self._falling: set[str] = set()
         """The variables in which a number has gone down, so that it is no term."""
+        self._mere_terms: set[tuple[frozenset[str], int]] = set()
+        """The growing variables that do not count, to judge by so many reactions."""
         self._quiet_timers: set[Hashable] = set()
         self._stalled_after: set[Step] = set()
         self._excess = 0
@@ -405,7 +409,18 @@ class _Survey:
 
     def _rounds_to_other_reaction(self, loop: Loop) -> float:
         """A count may matter only when a message arrives: a node grants a vote if it has missed five heartbeats."""
-        counts = self._changes(loop.events[0].state, loop.events[-1].state) & self._falling
+        changed = self._changes(loop.events[0].state, loop.events[-1].state)
+        by_counts = self._rounds_to_reaction(loop, changed & self._falling)
+        if changed <= self._falling or (changed, len(self._reactions)) in self._mere_terms:
+            return by_counts
+        by_terms = self._rounds_to_reaction(loop, changed)
+        if _MAX_TERM_GAP < by_terms < by_counts:
+            self._counts |= changed
+            return by_terms
+        self._mere_terms.add((changed, len(self._reactions)))
+        return by_counts
+
+    def _rounds_to_reaction(self, loop: Loop, counts: frozenset[str]) -> float:
         validity = Validity()
         growing = loop.state_after(linear(0, 1, validity))
         for _, step, before, _ in self._reactions.values() if counts else ():

@@ -65,7 +65,14 @@ def examine_stall(exploration: Exploration) -> StallTest:
     alone = {process: _View(exploration, read).examples(states) for process, read in reads.items()}
     together = whole.examples(states) if counts else []
     missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
-    return StallTest(max(missing, 0), len(states), _count_extremes(exploration, states, written, faults))
+
+    extremes = _count_extremes(exploration, states, written, faults)
+    places = exploration.native.layout.places
+    fields = (field for cell in lasting if system.cells[cell].variable in counts for field in places[cell].fields)
+    # More values than a count of votes has. It may take all without a fault, but in a phase in which it is harmless.
+    if any(int(np.ptp(_values(states, field))) > len(parties(model)) for field in fields):
+        extremes += len(states)
+    return StallTest(max(missing, 0), len(states), extremes)
 
 
 def _count_extremes(exploration: Exploration, states: Words, written: set[int], faults: set[int]) -> int:

@@ -90,7 +90,7 @@ class StallTest(NamedTuple):
 
     missing: the time by which a count outlasts it.
     situations: how many states there are, apart from their times and messages.
-    extremes: how many values the variables take only after faults.
+    extremes: how many values the variables take only after faults, plus the situations if a count is long.
     """
 
     missing: int = 0
