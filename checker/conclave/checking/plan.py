@@ -67,6 +67,8 @@ def plan_of(check: Check) -> Iterator[Question]:
 
         # Does a bound stop time before a timer has run out?
         yield Question("stopped time", stopped_time)
+        # Does it end a fault before the nodes have done all that they would?
+        yield Question("wider spreads", _wider_spreads)
         # Does the limit on the time without a leader hold in the outages with a tie, too?
         yield Question("outages with ties", tied_outages)
 
@@ -87,6 +89,13 @@ def plan_of(check: Check) -> Iterator[Question]:
 
         # Do the invariants of a synchronous model hold if several nodes become candidates at once?
         yield Question("competing candidates", competing_candidates, start_rivals)
+
+
+def _wider_spreads(check: Check) -> Iterator[Evidence]:
+    if timing_of(check.request.model).has_durations and any(proof.horizon for proof in check.proofs):
+        from conclave.checking.further.wider_spreads import wider_spreads
+
+        yield from wider_spreads(check)
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:

@@ -11,10 +11,12 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
+from conclave.checking.beyond.counting import widened
 from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
@@ -61,9 +63,13 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         is_worth_waiting = is_counting and not check.result.violated
         try:
             found = check.explore(doubled.model, names, None if is_worth_waiting else _MAX_STATES)
+            if is_counting and _holds_up_to_horizon(found) and (wider := widened(found)):
+                found = check.explore(wider, names, _MAX_STATES)  # twice the stall may need twice the spread
         except ModelMistake:  # its links may be too long to compile
             break
         if any(map(carries_over, doubled.answers(found))):
+            if is_widened(found.model):
+                return _untested(check, names, found)
             return _restart(found.model, check.result, found)
 
         if any(v.outrun for v in found.verdicts) and not any(proof.outrun for proof in check.proofs):
@@ -76,6 +82,10 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         earlier = test
         test = further
     return _untested(check, names, found) if test.extremes > earlier.extremes else []
+
+
+def _holds_up_to_horizon(found: Run) -> bool:
+    return found.holds and any(verdict.horizon for verdict in found.verdicts)
 
 
 def _restart(model: Model, *searches: Run) -> Restart:

@@ -54,7 +54,7 @@ def stopped_time(check: Check) -> Iterator[Evidence]:
 def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
     """A bound cannot if it cuts off only a timeout during whose duration all other timers run out in turn."""
     model = request.model
-    names = _urgent_cuts(model, verdict)
+    names = urgent_cuts(model, verdict)
     if not names or request.is_bounded:
         return False
 
@@ -70,7 +70,7 @@ def may_outrun_timers(request: Request, verdict: Verdict) -> bool:
     return bool(patience.counts) or name in patience.periodic
 
 
-def _urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], bool] = bool) -> list[str]:
+def urgent_cuts(model: Model, verdict: Verdict, is_meant: Callable[[Limit], bool] = bool) -> list[str]:
     """Return the methods for which time waits, and which a bound of a proof may cut off."""
     if not verdict.is_proof or verdict.extent.method is Method.EVERY_N:
         return []
@@ -103,7 +103,7 @@ def _stop(request: Request, proof: Verdict, pairs: tuple[tuple[str, str], ...]) 
 
 def _short_delays(model: Model, proof: Verdict) -> list[Assumption]:
     """A bound on the messages of a link stops time until one of them arrives."""
-    names = _urgent_cuts(model, proof, lambda bound: bound.is_on_link)
+    names = urgent_cuts(model, proof, lambda bound: bound.is_on_link)
     if not names:
         return []
     remedy = "raise the bound until the link holds all that is sent during the longest timer"

@@ -79,6 +79,18 @@ def countable_flows(model: Model, ranges: Iterable[str]) -> list[Flow]:
     return [flow for flow in flows if flow.is_increased and not flow.is_plain]
 
 
+def bounds_only_counters(model: Model, ranges: Iterable[str]) -> bool:
+    """Return whether all growing numbers that ``within`` reads may become counters."""
+    flows = (flow.root for flow in _Analysis(model, set(ranges)).slots)
+    return not any(flow.is_plain for flow in flows if flow.is_bounded and flow.is_increased)
+
+
+def endless_slots(model: Model) -> set[str]:
+    """Return the variables and fields that may grow forever once ``within`` is ignored."""
+    flows = {name: flow.root for name, flow in _Analysis(model, set()).flows.items() if isinstance(name, str)}
+    return {name for name, flow in flows.items() if flow.is_bounded or (flow.is_increased and not flow.is_plain)}
+
+
 def largest_bound(model: Model) -> int | None:
     """Return the largest limit in any ``within``; None unless each is a constant upper limit."""
     limits = _Analysis(model, set()).limits
@@ -94,7 +106,7 @@ class _Analysis:
     def __init__(self, model: Model, ranges: set[str]) -> None:
         self._model = model
         self._ranges = ranges
-        self._flows = defaultdict[Hashable, Flow](Flow)
+        self.flows = defaultdict[Hashable, Flow](Flow)
         """By the name of a variable or field, by function and local name, or by scope for the result."""
         self._visited: set[_Scope] = set()
         self._subscripts: list[tuple[Flow, int, Flow]] = []
@@ -103,12 +115,12 @@ class _Analysis:
         self.limits: list[Any] = []
 
         for name, declaration in model.declared_variables.items():
-            self._declare(declaration, name, self._flows[name])
+            self._declare(declaration, name, self.flows[name])
         for rule in model.rules:
             for function in _lowered([rule.function, *self._methods(rule.name)]):
                 self._visit(_Scope(function))
                 if rule.network is not None and len(function.parameters) > _MESSAGE:
-                    self._flows[function, function.parameters[_MESSAGE]].unify(self._flows[rule.network])
+                    self.flows[function, function.parameters[_MESSAGE]].unify(self.flows[rule.network])
         for base, place, result in self._subscripts:
             base.root.items.get(place, base).unify(result)
 
@@ -117,14 +129,14 @@ class _Analysis:
             self.slots.append(flow.unify(Flow([slot])))
         elif isinstance(declaration, Range):
             name = range_size_name(self._model, declaration)
-            shared = self._flows[declaration].unify(Flow([name], is_plain=name not in self._ranges))
+            shared = self.flows[declaration].unify(Flow([name], is_plain=name not in self._ranges))
             self.slots.append(flow.unify(shared))
         elif isinstance(declaration, Record):
             for name, part in declaration.fields.items():
                 inner = slot_name(slot, name)
                 if name.isdigit():
-                    flow.root.items.setdefault(int(name), Flow()).unify(self._flows[inner])
-                self._declare(part, inner, self._flows[inner])
+                    flow.root.items.setdefault(int(name), Flow()).unify(self.flows[inner])
+                self._declare(part, inner, self.flows[inner])
         elif hasattr(declaration, "carries"):
             self._declare(declaration.carries, slot, flow)
         elif hasattr(declaration, "of"):
@@ -177,12 +189,12 @@ class _Analysis:
             case core.Outer():
                 return Flow(is_plain=type(_outer(node, scope)) is int)
             case core.Local(name=name):
-                return self._flows[scope.function, name]
+                return self.flows[scope.function, name]
             case core.Attribute(base=base) if _is_model(base, scope) and type(self._constant(node, scope)) is int:
                 return Flow(is_plain=True)
             case core.Attribute(base=base, name=name):
                 self._flow(base, scope)
-                return self._flows[name]
+                return self.flows[name]
             case core.Index(base=base, index=core.Constant(value=int(place))):
                 result = Flow()
                 self._subscripts.append((self._flow(base, scope), place, result))
@@ -217,7 +229,7 @@ class _Analysis:
                 self._flow(condition, scope)
                 return self._unified([then, otherwise], scope)
             case core.Let(name=name, value=value, result=inner):
-                self._flows[scope.function, name].unify(self._flow(value, scope))
+                self.flows[scope.function, name].unify(self._flow(value, scope))
                 return self._flow(inner, scope)
             case core.For(target=target, over=over) | core.Clause(target=target, over=over):
                 self._flow(target, scope).unify(self._elements(over, scope))
@@ -230,7 +242,7 @@ class _Analysis:
                     return Flow(is_plain=kind == "sum")
                 return elements if default is None else elements.unify(self._flow(default, scope))
             case core.Return(value=value):
-                return self._flows[scope].unify(self._flow(value, scope))
+                return self.flows[scope].unify(self._flow(value, scope))
             case core.Builtin(name="within", arguments=arguments):
                 self._walk(arguments, scope._replace(is_in_bound=True))
                 self.limits += [limit for condition in arguments for limit in self._upper_limits(condition, scope)]
@@ -288,7 +300,7 @@ class _Analysis:
                 names = callee.fields if isinstance(callee, Record) else field_names(callee)
                 given = {**dict(zip(names, arguments, strict=False)), **keywords}
                 for name in names:
-                    self._flows[name].unify(given.get(name, Flow(is_omitted=True)))
+                    self.flows[name].unify(given.get(name, Flow(is_omitted=True)))
 
         result = Flow()
         for function in _lowered(callees):
@@ -297,8 +309,8 @@ class _Analysis:
             is_method = function.source.function in self._methods(function.name)
             parameters = function.parameters[is_method:]
             for name, flow in (*zip(parameters, arguments, strict=False), *keywords.items()):
-                self._flows[function, name].unify(flow)
-            result.unify(self._flows[inner])
+                self.flows[function, name].unify(flow)
+            result.unify(self.flows[inner])
         return result
 
 

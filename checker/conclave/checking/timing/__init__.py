@@ -6,5 +6,5 @@ with ``prompt=True``, and ``races.py`` says what timers add to a ✗. For that, 
 as a sum of waits, ``lost_races.py`` compares two such sums, and ``outage_sums.py`` explains a failover.
 
 ``patience.py`` finds how long a stall has to last, and ``situations.py`` tests that on the states of a search.
-``outrun_timers.py`` finds the bounds that stop time, and ``hasty_rounds.py`` continues runs beyond a spread.
+``outrun_timers.py`` finds the bounds that stop time, and ``variety.py`` tells whether a wider one adds behavior.
 """

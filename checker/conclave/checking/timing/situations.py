@@ -76,12 +76,12 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     counts = counts_of(system) - transient
     reads = {process: read & lasting for process, read in read_in_silence(system).items()}
     if counts or reached.total <= FEW_STATES_FOR_STALLS:
-        whole = _View(reached, lasting | budget, stalls.intersection(system.variable_cells))
+        whole = View(reached, lasting | budget, stalls.intersection(system.variable_cells))
     else:  # the other cells would only cost time
-        whole = _View(reached, faults.union(*reads.values(), *map(written.intersection, _possible_counts(system))))
+        whole = View(reached, faults.union(*reads.values(), *map(written.intersection, _possible_counts(system))))
     states = whole.distinct(np.concatenate([*map(whole.distinct, reached.blocks())]))
 
-    alone = {process: _View(reached, read).examples(states) for process, read in reads.items()}
+    alone = {process: View(reached, read).examples(states) for process, read in reads.items()}
     together = whole.examples(states) if counts else []
     missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
 
@@ -89,7 +89,7 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     places = reached.layout.places
     fields = (field for cell in lasting if system.cells[cell].variable in counts for field in places[cell].fields)
     # More values than a count of votes has. It may take all without a fault, but in a phase in which it is harmless.
-    if any(int(np.ptp(_values(states, field))) > len(parties(model)) for field in fields):
+    if any(int(np.ptp(values_of(states, field))) > len(parties(model)) for field in fields):
         extremes += len(states)
     return StallTest(max(missing, 0), len(states), extremes)
 
@@ -104,7 +104,7 @@ def _count_extremes(reached: ReachedStates, states: Words, written: set[int], fa
     count = 0
     for cells in _possible_counts(layout.system):
         fields = [field for cell in written.intersection(cells) for field in layout.places[cell].fields]
-        values = np.array([_values(states, field) for field in fields]).reshape(len(fields), len(states))
+        values = np.array([values_of(states, field) for field in fields]).reshape(len(fields), len(states))
         for value in np.setdiff1d(values, values[:, is_faultless]):
             count += np.unique(suffered[(values == value).any(axis=0)]).size
     return count
@@ -137,7 +137,7 @@ def _blocks(exploration: Exploration) -> Iterator[Words]:
         yield from level_blocks(search, level)
 
 
-class _View:
+class View:
     """Tells packed states apart by the values of ``cells``, and by whether ``flags`` are 0."""
 
     def __init__(self, reached: ReachedStates, cells: Collection[int], flags: Collection[int] = ()) -> None:
@@ -149,7 +149,7 @@ class _View:
 
     def distinct(self, states: Words) -> Words:
         keys = [states[:, word] & mask for word, mask in enumerate(self._mask) if mask]
-        keys += [_values(states, flag) > 0 for flag in self._flags]
+        keys += [values_of(states, flag) > 0 for flag in self._flags]
         if not keys:
             return states[:1].copy()
         order = np.lexsort(keys)
@@ -159,13 +159,13 @@ class _View:
     def examples(self, states: Words) -> list[State]:
         states = self.distinct(states)
         if len(states) > _FEW_SITUATIONS:
-            columns = [_values(states, field) for field in self._fields]
-            columns += [np.sign(_values(states, flag)) for flag in self._flags]
+            columns = [values_of(states, field) for field in self._fields]
+            columns += [np.sign(values_of(states, flag)) for flag in self._flags]
             states = states[_covering_pairs(columns)]
         return [self._translate(self._layout.system.decode(self._layout.unpack(state))) for state in states]
 
 
-def _values(states: Words, field: BitField) -> Words:
+def values_of(states: Words, field: BitField) -> Words:
     return states[:, field.word] >> np.uint64(field.shift) & np.uint64(field.mask)
 
 

@@ -11,7 +11,6 @@ from operator import or_
 
 import numpy as np
 
-from conclave.checking.timing.hasty_rounds import failing_start, sample_of
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.graph.shortest_paths import reached_after, reached_from
@@ -59,9 +58,6 @@ def cut_after_failed_rounds(runs: RunGraph, formula: Formula, valuation: Valuati
         part = graph.part(is_calm if must_last else is_missed, is_plain)
         has_failed |= is_missed & reached_after(part, is_missed & is_undisturbed, is_round)
         has_failed |= is_missed & reached_after(part, is_missed & has_room & ~has_backlog, is_round) & ~has_backlog
-        starts = sample_of(at_horizon & is_missed & ~has_backlog)
-        if (place := failing_start(runs.model, map(runs.exploration.state, starts), methods, must_last)) is not None:
-            has_failed[starts[place]] = True
     return at_horizon & has_failed
 
 

@@ -23,7 +23,7 @@ COUNTED_SLOT = "counted "
 STRICT = "strict spread"
 """Name of the size that marks a counted model in which only ``within`` may cut off a step."""
 LEAST_SPREAD = "least spread"
-"""Name of the size that widens the declared counters."""
+"""Name of the size that widens all counters."""
 _SLOT = "__slot__"
 
 
@@ -75,9 +75,16 @@ def is_counted(model: Any) -> bool:
     return hasattr(model, "parameters") and COUNTED in size_overrides(model)
 
 
+def is_widened(model: Any) -> bool:
+    return hasattr(model, "parameters") and LEAST_SPREAD in size_overrides(model)
+
+
 def ignores_bounds(model: Any) -> bool:
-    """Return whether ``within`` is ignored. In a counted model it limits distances, which absolute counters lack."""
-    return is_lifted(model) or (is_counted(model) and bool(absolute_limit(model)))
+    """Return whether ``within`` is ignored.
+
+    In a counted model it limits distances. Absolute counters have none, and widened ones have their spread for that.
+    """
+    return is_lifted(model) or (is_counted(model) and (bool(absolute_limit(model)) or is_widened(model)))
 
 
 def slot_name(outer: str, name: str) -> str:
@@ -106,5 +113,5 @@ def counter_instead(model: Any, known: Mapping[str, Any], size_name: str = "") -
     if kind is None:
         return None
     first = next(name for name, value in sizes.items() if name.startswith(COUNTED_SLOT) and value == kind)
-    spread = absolute_limit(model) or sizes[COUNTED]
+    spread = absolute_limit(model) or max(sizes[COUNTED], sizes.get(LEAST_SPREAD, 0))
     return CounterType(first.removeprefix(COUNTED_SLOT), spread, -kind, is_strict=STRICT in sizes)

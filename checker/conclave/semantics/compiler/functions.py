@@ -15,7 +15,7 @@ from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
-from conclave.language.data.lifted_bounds import is_lifted
+from conclave.language.data.lifted_bounds import ignores_bounds
 from conclave.language.rules import IGNORES_BOUNDS
 from conclave.semantics.compiler import dicts, iterators, records
 from conclave.semantics.compiler.attributes import attribute
@@ -67,7 +67,7 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     model = evaluator.model
     shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
-    if IGNORES_BOUNDS not in vars(model) and not is_lifted(model):
+    if IGNORES_BOUNDS not in vars(model) and not ignores_bounds(model):
         text = node.arguments[0].at.simplified_text(shown)
         kind = kind_of_bounds_in(evaluator.call_stack[-1].function.source.function)
         cells = evaluator.context.cells

@@ -99,6 +99,10 @@ class StallTest(NamedTuple):
     extremes: int = 0
 
 
+Variety = frozenset[tuple[str, int, int]]
+"""The values in a search's states, but for counters, times and messages: each after its variable and its leaf."""
+
+
 @dataclass(frozen=True, repr=False)
 class Verdict:
     """The result of one engine for one property of one configuration.
@@ -170,6 +174,8 @@ class Verdict:
     """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
     stall_test: StallTest | None = None
     """None if nothing has looked."""
+    variety: Variety | None = None
+    """None unless a search with a wider spread may follow."""
 
     def __post_init__(self) -> None:
         cause = None

@@ -24,12 +24,13 @@ from conclave.checking.questions import has_default_stall, uses_zones
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.data.lifted_bounds import is_lifted, is_widened
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run, StallTest
+from conclave.semantics.results.verdict import Run, StallTest, Variety
 
 if TYPE_CHECKING:
     from conclave.engines.liveness.run_graph import RunGraph
@@ -234,7 +235,9 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
 
     outrun = _outrun_timers(exploration, result) if tabled is None else None
     stall = _stall_test(exploration, result) if tabled is None else None
-    result = _noting_limits(result, outrun, stall)
+    variety = _variety(exploration, result) if tabled is None else None
+    noting_limits = partial(_noting_limits, outrun=outrun, stall=stall, variety=variety)
+    result = noting_limits(result)
 
     # The caller falls back on this result if the time ends during the analysis of the graph.
     if exploration.is_complete:
@@ -250,7 +253,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
 
         get_chances = _probability_query(request) if chances else None
-        result = _noting_limits(analyze_graph(exploration, result, bounds, get_chances), outrun, stall)
+        result = noting_limits(analyze_graph(exploration, result, bounds, get_chances))
 
     if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
         result = _with_starvation(exploration, result)
@@ -278,8 +281,25 @@ def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
     return examine_stall(exploration.model, ReachedStates.of(exploration))
 
 
-def _noting_limits(result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: StallTest | None) -> Run:
-    return replace(result, verdicts=tuple(replace(v, outrun=outrun, stall_test=stall) for v in result.verdicts))
+def _variety(exploration: Exploration, result: Run) -> Variety | None:
+    model = exploration.model
+    is_wider = is_widened(model) or is_lifted(model)
+    is_at_horizon = is_wider or bool(result.verdicts[0].horizon)
+    is_cut_short = result.lacked_resources or result.interrupted
+    if not is_at_horizon or is_cut_short or exploration.persistent is not None or not timing_of(model).has_durations:
+        return None
+    from conclave.checking.timing.situations import ReachedStates
+    from conclave.checking.timing.variety import is_worth_widening, variety_of
+
+    is_needed = is_wider or is_worth_widening(model, exploration.search.states)
+    return variety_of(ReachedStates.of(exploration)) if is_needed else None
+
+
+def _noting_limits(
+    result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: StallTest | None, variety: Variety | None
+) -> Run:
+    verdicts = (replace(verdict, outrun=outrun, stall_test=stall, variety=variety) for verdict in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts))
 
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:

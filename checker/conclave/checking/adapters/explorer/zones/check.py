@@ -24,6 +24,7 @@ from conclave.checking.further.stopped_time import may_outrun_timers
 from conclave.checking.hints.lints import reading_notes
 from conclave.checking.questions import has_default_stall
 from conclave.checking.timing.situations import ReachedStates, examine_stall
+from conclave.checking.timing.variety import variety_of
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.liveness.graph.csr import BoolArray
@@ -39,6 +40,7 @@ from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.language.rules import RuleKind
@@ -60,6 +62,7 @@ from conclave.semantics.results.verdict import (
     StallTest,
     Statistics,
     Stop,
+    Variety,
     Verdict,
     VerdictBuilder,
 )
@@ -131,6 +134,7 @@ class _ZoneCheck:
         self._runs: ZoneRuns | None = None
         self._outrun: tuple[tuple[str, str], ...] | None = None
         self._stall_test: StallTest | None = None
+        self._variety: Variety | None = None
         self._begin()
 
     def run(self) -> Run:
@@ -185,7 +189,7 @@ class _ZoneCheck:
                 self._begin()
                 return self._explore()
             if request.max_states is not None and stored > request.max_states:
-                self._examine_stall()
+                self._examine_states()
                 return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
         return self._fail(self._failing_run()) if self._search.has_failed else None
 
@@ -249,7 +253,7 @@ class _ZoneCheck:
         request = self._request
         zones = ZoneGraph(self._search)
         audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
-        self._examine_stall()
+        self._examine_states()
         runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
         builder = self._builder
         no_error = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
@@ -292,19 +296,20 @@ class _ZoneCheck:
             vacuous = prop.lacking.missing
         return self._builder.build(prop, Outcome.HOLDS, vacuous=vacuous)
 
-    def _examine_stall(self) -> None:
+    def _examine_states(self) -> None:
         space = self._space
+        parts = np.array_split(space.locations, space.fields.count // _MANY_ZONES + 1)
+        states = ReachedStates(
+            self._automaton.control,
+            space.native.layout,
+            space.fields.count,
+            lambda: map(space.states, parts),
+            Translation(space.system.model, self._model),
+        )
         if has_default_stall(self._model):
-            parts = np.array_split(space.locations, space.fields.count // _MANY_ZONES + 1)
-            translation = Translation(space.system.model, self._model)
-            states = ReachedStates(
-                self._automaton.control,
-                space.native.layout,
-                space.fields.count,
-                lambda: map(space.states, parts),
-                translation,
-            )
             self._stall_test = examine_stall(self._model, states)
+        if space.system.horizon or is_lifted(self._model):
+            self._variety = variety_of(states)
 
     # The result.
 
@@ -335,7 +340,9 @@ class _ZoneCheck:
             model,
             request.name,
             parameters=shown_parameters(model),
-            verdicts=tuple(replace(v, outrun=self._outrun, stall_test=self._stall_test) for v in listed),
+            verdicts=tuple(
+                replace(v, outrun=self._outrun, stall_test=self._stall_test, variety=self._variety) for v in listed
+            ),
             figures=self._statistics(),
             rules=rules,
             notes=(*never_enabled_notes(model, rules), *reading_notes(model)),

@@ -22,7 +22,7 @@ from conclave.semantics.results.scope_text import belongs_to_environment
 
 
 class Horizon:
-    """``reached`` has the vertices of the whole graph in which a step is cut off, and ``methods`` these steps."""
+    """``reached`` has the vertices of the whole graph in which a step is cut off."""
 
     def __init__(self, zones: ZoneGraph) -> None:
         space = zones.space
@@ -33,8 +33,8 @@ class Horizon:
         self.reached = zones.enabling(self._cuts)
 
         rules = [space.automaton.moves[label].rule for label in np.unique(graph.labels[graph.labeled(self._cuts)])]
-        self.methods = {rule.method for rule in rules}
-        self._rounds = space.labels_of(lambda move: move.kind is Kind.STEP and move.rule.method in self.methods)
+        methods = {rule.method for rule in rules}
+        self._rounds = space.labels_of(lambda move: move.kind is Kind.STEP and move.rule.method in methods)
         bounds = (bound for bound in space.system.horizon if any(rule.name in bound.cuts for rule in rules))
         self._is_relative = is_counted(space.system.model) or all(bound.kind is LimitKind.SPREAD for bound in bounds)
 
@@ -59,11 +59,6 @@ class Horizon:
 
         steady = LoopQuery(labels).suspects(zones, vertices).vertices
         return restless | (is_cut & reached_from(graph.part(vertices, labels | self._ties), steady))
-
-    def calm_cuts(self, zones: ZoneGraph, query: LoopQuery) -> BoolArray:
-        """Return the vertices in which a step of the query is cut off, and no fault is in effect."""
-        is_cut = zones.enabling(self._cuts & query.labels)
-        return is_cut & ~_has_temporary_fault(zones) & ~_has_backlog(zones) if is_cut.any() else is_cut
 
     @cached_property
     def _has_room(self) -> bool:

@@ -5,7 +5,6 @@ to stop, and no bound hides a loop. Each test errs on the side of ``Undecided``.
 """
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
@@ -14,7 +13,6 @@ import numpy as np
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
-from conclave.checking.timing.hasty_rounds import failing_start, sample_of
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors, valuation_of, with_vacuity
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
@@ -28,7 +26,6 @@ from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.engines.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import AtomValues
-from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.concrete import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery, may_stop_time
@@ -132,9 +129,11 @@ class ZoneRuns:
     # Verdicts.
 
     def passing_of_time(self, builder: VerdictBuilder) -> Verdict:
-        """``further/tied_outages.py`` needs the figure even if recovery is not checked."""
+        """``further/tied_outages.py`` and ``wider_spreads.py`` need the figure even if recovery is not checked."""
         self._require_passing_time()
-        needs_figure = self._space.automaton.timing.leader_within is not None and self._ties.any()
+        needs_figure = self._space.automaton.timing.leader_within is not None and (
+            self._ties.any() or self.at_horizon.any()
+        )
         return builder.build(NO_STARVED_TIMEOUT, Outcome.HOLDS, failover=self._failover if needs_figure else None)
 
     def time_limit(self, prop: Property, builder: VerdictBuilder) -> Verdict:
@@ -221,7 +220,6 @@ class ZoneRuns:
             if query.may_last_with_ties(zones, vertices, ties):
                 raise Undecided("a race of random timers may return whichever durations are drawn")
         self._require_room(zones, vertices, query)
-        self._require_end_of_rounds(zones, vertices, query)
         return None
 
     def _ceasing(self, shape: FormulaShape) -> BoolArray:
@@ -311,16 +309,6 @@ class ZoneRuns:
             are_narrow.append(terms.and_(state.runs, state.is_random, is_narrow))
         if self._ties.any() and self.zones.values([terms.or_(*are_narrow)])[0].any():
             raise Undecided("the range of a random timeout may be too narrow to stop the ties")
-
-    def _require_end_of_rounds(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
-        traces = []
-        for vertex in sample_of(vertices & self._horizon.calm_cuts(zones, query)):
-            with suppress(Undecided, FullLink):  # any other vertex would do as well
-                if schedule := self._schedule_to(zones, np.arange(vertices.size) == vertex):
-                    traces.append(self._trace(schedule))
-        ends = (trace.states[-1] for trace in traces)
-        if (place := failing_start(self.model, ends, self._horizon.methods, bool(query.recurring))) is not None:
-            raise _AtHorizon(traces[place])
 
     def _require_room(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
         if found := self._schedule_to(zones, self._horizon.doubts(zones, vertices, query)):

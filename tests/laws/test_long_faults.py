@@ -1,0 +1,84 @@
+"""A bound on the terms does not hide what a node does after many attempts to reach a store."""
+
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.laws.test_cases import case
+from tests.random_cases import cases
+
+pytestmark = pytest.mark.soundness
+
+RETRIES = """
+from conclave import Counter, Election, Map, Optional, Param, Party, Var, timeout, when, within
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    store = Party("store", crashes=1, restarts=1)
+    Term = {term}
+    term = Map(N, Term)
+    epoch = Var(Term)
+    tries = Map(N, int)
+    holder = Var(Optional(N))
+
+    @timeout(i=N, after=(1000, {longest}))
+    def campaign(self, i):
+        when(self.holder is None and self.tries[i] < {attempts})
+        {bound}
+        self.term[i] += 1
+        if self.is_up(self.store) and {is_ahead}:
+            self.holder = i
+            self.epoch = self.term[i]
+        else:
+            self.tries[i] += 1
+
+    def is_leader(self, i):
+        return self.holder == i or ({promotes} and self.tries[i] == {attempts})
+
+    def can_elect(self):
+        return self.is_up(self.store)
+"""
+AHEAD = "self.term[i] > self.epoch"
+BOUNDS = {
+    "spread": {"term": "Counter(spread=3)", "bound": "", "is_ahead": AHEAD},
+    "within": {"term": "int", "bound": "within(self.term[i] < 3)", "is_ahead": AHEAD},
+    "absolute": {"term": "int", "bound": "within(self.term[i] < 3)", "is_ahead": "self.term[i] > 0"},
+}
+
+
+@pytest.mark.parametrize("seed", range(cases(8)))
+@pytest.mark.parametrize("bound", BOUNDS)
+def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: int) -> None:
+    random = Random(f"{bound} {seed}")
+    attempts = random.randint(25, 40)
+    promotes = random.random() < 0.5
+    source = RETRIES.format(attempts=attempts, promotes=promotes, longest=random.choice([1000, 1210]), **BOUNDS[bound])
+    name = "uniqueness" if promotes else "termination"
+    question = Question(source).about(name)
+
+    # The attempts are at least 1000 apart, and the outage may begin and end at one.
+    fitting = question.given(longest_outage=1000 * (attempts - 1))
+    verdict = answer(fitting).verdicts[name]
+    require(verdict != HOLDS, f"{name} holds", fitting)
+    if bound == "absolute":  # only the user can widen it
+        question = Question(source.replace("< 3)", "< 50)")).about(name)
+    else:
+        assert verdict == VIOLATED
+    assert answer(question.given(longest_outage=1000 * (attempts - 2))).verdicts[name] == HOLDS
+
+
+@pytest.mark.parametrize("seed", range(cases(8)))
+def test_rounds_that_fail_after_a_long_outage_get_no_proof(seed: int) -> None:
+    random = Random(seed)
+    failures = random.randint(3, 12)
+    source = case("outage_catch_up").source
+    for use in ("min({}, ", "[i] < {}", "[i] == {}"):
+        source = source.replace(use.format(2), use.format(failures))
+    question = Question(source).given(hi=random.choice([600, 610]), leader_within=100 * random.randint(20, 50))
+    proved = answer(question).having(HOLDS) & {"termination", "recovery", "leader within"}
+    require(not proved, f"{proved} hold", question)
