@@ -71,8 +71,9 @@ def with_more_and_more(cls: type[Model]) -> Iterator[tuple[str, list[Model]]]:
         if not parameter.unlimited:
             continue
         names = ["crashes", "restarts"] if fault == "restarts" else [fault]
-        # The amount of drift decides the length of a tick, and steps compare only if that is the same.
-        same_ticks = {"resolution": 1} if fault == "drift" and "resolution" in cls.declared_parameters else {}
+        # An amount of time decides the length of a tick, and steps compare only if that is the same.
+        is_time = fault in ("drift", "longest_outage")
+        same_ticks = {"resolution": 1} if is_time and "resolution" in cls.declared_parameters else {}
         for size in ({"n": 2}, {}):
             models = []
             for amount in AMOUNTS:
