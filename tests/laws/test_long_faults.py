@@ -12,7 +12,7 @@ from tests.random_cases import cases
 pytestmark = pytest.mark.soundness
 
 RETRIES = """
-from conclave import Counter, Election, Map, Optional, Param, Party, Var, timeout, when, within
+from conclave import Counter, Election, Map, Optional, Param, Party, Range, Var, timeout, when, within
 
 N = Election.Node
 
@@ -48,6 +48,8 @@ BOUNDS = {
     "spread": {"term": "Counter(spread=3)", "bound": "", "is_ahead": AHEAD},
     "within": {"term": "int", "bound": "within(self.term[i] < 3)", "is_ahead": AHEAD},
     "absolute": {"term": "int", "bound": "within(self.term[i] < 3)", "is_ahead": "self.term[i] > 0"},
+    "range": {"term": "Range(0, 4)", "bound": "within(self.term[i] < 3)", "is_ahead": "self.term[i] > 0"},
+    "two bounds": {"term": "int", "bound": "within(self.term[i] < 3 and self.tries[i] < 99)", "is_ahead": AHEAD},
 }
 
 
@@ -63,12 +65,7 @@ def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: in
 
     # The attempts are at least 1000 apart, and the outage may begin and end at one.
     fitting = question.given(longest_outage=1000 * (attempts - 1))
-    verdict = answer(fitting).verdicts[name]
-    require(verdict != HOLDS, f"{name} holds", fitting)
-    if bound == "absolute":  # only the user can widen it
-        question = Question(source.replace("< 3)", "< 50)")).about(name)
-    else:
-        assert verdict == VIOLATED
+    require(answer(fitting).verdicts[name] == VIOLATED, f"{name} is not violated", fitting)
     assert answer(question.given(longest_outage=1000 * (attempts - 2))).verdicts[name] == HOLDS
 
 
@@ -82,3 +79,28 @@ def test_rounds_that_fail_after_a_long_outage_get_no_proof(seed: int) -> None:
     question = Question(source).given(hi=random.choice([600, 610]), leader_within=100 * random.randint(20, 50))
     proved = answer(question).having(HOLDS) & {"termination", "recovery", "leader within"}
     require(not proved, f"{proved} hold", question)
+
+
+@pytest.mark.parametrize("seed", range(cases(8)))
+def test_a_distance_beyond_the_spread_gets_no_proof(seed: int) -> None:
+    distance = Random(seed).randint(60, 90)  # more than a small model gets in any case
+    is_far = [f"self.term[i] > self.epoch + {distance}", f"{distance} <= self.term[i] - self.epoch"][seed % 2]
+    source = RETRIES.format(attempts=1, promotes=f"{is_far} or False", longest=1000, **BOUNDS["spread"])
+    question = Question(source.replace("self.tries[i] += 1", "pass")).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+RENEWALS = """
+    @timeout(i=N, after=1000)
+    def renew(self, i):
+        when(self.holder == i)
+        self.tries[i] = (self.tries[i] + 1) % {attempts}
+"""
+
+
+@pytest.mark.parametrize("seed", range(cases(4)))
+def test_a_count_whose_values_a_leader_takes_harmlessly_gets_no_proof(seed: int) -> None:
+    attempts = Random(seed).randint(55, 70)
+    source = (RETRIES + RENEWALS).format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["spread"])
+    question = Question(source).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)

@@ -68,7 +68,7 @@ def plan_of(check: Check) -> Iterator[Question]:
         # Does a bound stop time before a timer has run out?
         yield Question("stopped time", stopped_time)
         # Does it end a fault before the nodes have done all that they would?
-        yield Question("wider spreads", _wider_spreads)
+        yield Question("wider horizons", _wider_horizons)
         # Does the limit on the time without a leader hold in the outages with a tie, too?
         yield Question("outages with ties", tied_outages)
 
@@ -91,11 +91,11 @@ def plan_of(check: Check) -> Iterator[Question]:
         yield Question("competing candidates", competing_candidates, start_rivals)
 
 
-def _wider_spreads(check: Check) -> Iterator[Evidence]:
+def _wider_horizons(check: Check) -> Iterator[Evidence]:
     if timing_of(check.request.model).has_durations and any(proof.horizon for proof in check.proofs):
-        from conclave.checking.further.wider_spreads import wider_spreads
+        from conclave.checking.further.wider_horizons import wider_horizons
 
-        yield from wider_spreads(check)
+        yield from wider_horizons(check)
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:

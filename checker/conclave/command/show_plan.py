@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
-from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, LEAST_SPREAD, LIFTED, STRICT
+from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, STRICT, WIDENED
 from conclave.language.timeouts.expansion import LASTING_FAULTS
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
@@ -32,11 +32,11 @@ def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
 def _variant(entry: Entry, first: Entry) -> str:
     """Name the parameters that differ from the user's, and the sizes."""
     parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
-    if LIFTED in entry.sizes:  # all its sizes are large
-        return ", ".join([*parts, "no bounds"])
+    if WIDENED in entry.sizes:  # its other sizes follow from that
+        return ", ".join([*parts, f"bounds {entry.sizes[WIDENED]} times as wide"])
     for name, value in entry.sizes.items():
-        if name == (LEAST_SPREAD if LEAST_SPREAD in entry.sizes else COUNTED):
+        if name == COUNTED:
             parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED, COUNTED_SLOT, STRICT, LASTING_FAULTS)):
+        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS)):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

@@ -8,6 +8,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask, as_sample, as_search, follow_up, with_sizes_of
 from conclave.checking.asking.unknown import all_unknown, out_of_time, stop_with_remedy
 from conclave.checking.decision import has_run
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
@@ -37,7 +38,11 @@ class Check:
         question = follow_up(self.request, model, names, max_states)
         if self.result.interrupted and self.request.deadline.remaining != 0:
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
-        question = replace(question, budget=Budget(has_many_states=True), on_progress=self.request.on_progress)
+        budget = Budget(has_many_states=True)
+        if is_widened(model):  # it needs at least the reductions of the user's question
+            budget.drops_messages = self.request.budget.drops_messages
+            budget.has_many_zones = self.request.budget.has_many_zones
+        question = replace(question, budget=budget, on_progress=self.request.on_progress)
         return search(self.ask, question)
 
 

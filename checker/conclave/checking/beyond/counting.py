@@ -23,16 +23,13 @@ from conclave.checking.evidence import (
     LookedBeyond,
 )
 from conclave.checking.lifted.lifting import extensible_ranges, lift
-from conclave.checking.lifted.number_flow import Flow, bounds_only_counters, countable_flows, largest_bound
+from conclave.checking.lifted.number_flow import Flow, countable_flows
 from conclave.checking.sizes.sizing import check_with_sizing
-from conclave.language.data.counters import counter_types
 from conclave.language.data.domains import Integer
 from conclave.language.data.lifted_bounds import (
     COUNTED,
     COUNTED_SLOT,
-    LEAST_SPREAD,
     UNBOUNDED,
-    is_counted,
     range_size_name,
 )
 from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized
@@ -52,7 +49,6 @@ from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.semantics.traces.widened_model import has_within
 
 _FEW_STATES = 50_000
 """With more in the bounded model, the copy begins with a spread of 1. A wide one would rarely end within the limit."""
@@ -174,22 +170,10 @@ def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> Coun
     temporal = [name for name in temporal if name in names and name != NO_STARVED_TIMEOUT.name]
     if not temporal and not any(verdict.outrun for verdict in bounded.verdicts):
         return None
-    return _copy_of(bounded, names, temporal)
+    return copy_of(bounded, names, temporal)
 
 
-def widened(found: Run, factor: int = 2) -> Model | None:
-    """Return the model of a search with a multiple of its spread. Counters replace its bounds, if they can."""
-    model = found.model
-    with suppress(ModelMistake):  # its messages may have no room
-        copy = None if is_counted(model) or not has_within(model) else _copy_of(found, (), [])
-        if copy is not None and copy.blank.is_exact and bounds_only_counters(model, copy.blank.ranges):
-            model = copy.with_spread(largest_bound(model) or _largest_number(model, copy.blank.ranges))
-        if model.counting:
-            return resized(model, {LEAST_SPREAD: factor * max(counter.spread for counter in counter_types(model))})
-    return None
-
-
-def _copy_of(bounded: Run, names: Collection[str], temporal: list[str]) -> CountedCopy | None:
+def copy_of(bounded: Run, names: Collection[str], temporal: list[str]) -> CountedCopy | None:
     model = bounded.model
     lifted = lift(model, {})
     ranges = {} if lifted is None else extensible_ranges(lifted)

@@ -11,11 +11,11 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
-from conclave.checking.beyond.counting import widened
 from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
+from conclave.checking.timing.variety import cost_of, variety_in
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -63,10 +63,10 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         is_worth_waiting = is_counting and not check.result.violated
         try:
             found = check.explore(doubled.model, names, None if is_worth_waiting else _MAX_STATES)
-            if is_counting and _holds_up_to_horizon(found) and (wider := widened(found)):
-                found = check.explore(wider, names, _MAX_STATES)  # twice the stall may need twice the spread
         except ModelMistake:  # its links may be too long to compile
             break
+        if is_counting:
+            found = _with_room(check, names, found)
         if any(map(carries_over, doubled.answers(found))):
             if is_widened(found.model):
                 return _untested(check, names, found)
@@ -84,8 +84,18 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
     return _untested(check, names, found) if test.extremes > earlier.extremes else []
 
 
-def _holds_up_to_horizon(found: Run) -> bool:
-    return found.holds and any(verdict.horizon for verdict in found.verdicts)
+def _with_room(check: Check, names: list[str], found: Run) -> Run:
+    """Twice the stall may need twice the bound. A large model whose ✓ names the horizon is widened only later."""
+    is_at_horizon = found.holds and any(verdict.horizon for verdict in found.verdicts)
+    is_named = any(proof.horizon for proof in check.proofs)
+    if not is_at_horizon or check.request.is_bounded or (is_named and cost_of(found) > FEW_STATES_FOR_STALLS):
+        return found
+    from conclave.checking.further.wider_horizons import search_wider
+
+    wider = search_wider(check, found, names, 2)
+    if wider is None or (wider.holds and variety_in(wider) <= variety_in(found)):
+        return found
+    return wider
 
 
 def _restart(model: Model, *searches: Run) -> Restart:

@@ -85,10 +85,10 @@ def bounds_only_counters(model: Model, ranges: Iterable[str]) -> bool:
     return not any(flow.is_plain for flow in flows if flow.is_bounded and flow.is_increased)
 
 
-def endless_slots(model: Model) -> set[str]:
-    """Return the variables and fields that may grow forever once ``within`` is ignored."""
+def bounded_slots(model: Model) -> set[str]:
+    """Return the variables and fields with the growing numbers that ``within`` reads."""
     flows = {name: flow.root for name, flow in _Analysis(model, set()).flows.items() if isinstance(name, str)}
-    return {name for name, flow in flows.items() if flow.is_bounded or (flow.is_increased and not flow.is_plain)}
+    return {name for name, flow in flows.items() if flow.is_bounded and flow.is_increased}
 
 
 def largest_bound(model: Model) -> int | None:

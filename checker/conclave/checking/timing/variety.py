@@ -1,25 +1,32 @@
 """Measures what a search has reached, apart from its counters, times and messages.
 
-A wider spread always adds states. It adds behavior only if their variety grows, as when a node counts its attempts.
+A wider bound always adds states. It adds behavior only if their variety grows, as when a node counts its attempts.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from itertools import chain
+from math import prod
 from typing import NamedTuple
 
 import numpy as np
 
 from conclave.checking.knowledge.owners import holds_nodes
 from conclave.checking.timing.own_steps import entry_type
-from conclave.checking.timing.situations import ReachedStates, View, values_of
-from conclave.language.data.counters import counters_in
-from conclave.language.data.lifted_bounds import slot_name
-from conclave.language.data.types import BoolType, EnumType, MapType, OptionalType, RecordType, Type
+from conclave.checking.timing.situations import ReachedStates, View, Words, values_of
+from conclave.language.data.counters import counter_types, counters_in
+from conclave.language.data.lifted_bounds import ceilings_of, slot_name, widening_of
+from conclave.language.data.types import BoolType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.diagnostics.source_positions import is_environment_file
+from conclave.language.election import has_leaders
 from conclave.language.model import Model
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT
+from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.results.verdict import Run, Variety
+from conclave.semantics.transitions.expr import cells_in
 from conclave.semantics.transitions.system import TransitionSystem
+from conclave.specs.election import elected
 
 FEW_STATES = 20_000
 """Searching so many again takes less time than compiling the model."""
@@ -27,11 +34,12 @@ _STATES_PER_ZONE = 20
 """A zone takes about as long as so many states."""
 _GROWTH = 4
 """A wider search may have so many times the states of the user's question."""
-_ROLES = 4
-"""An enumeration with more values may be a count."""
+_ROLE_AND_FLAG = 8
+"""A node that can store more values may count with them."""
+FAR_DISTANCE = "a comparison beyond the spread"
 
 
-class _Leaf(NamedTuple):
+class StoredLeaf(NamedTuple):
     """A part of each entry of a variable. ``slot`` is the name of its field, or else that of the variable."""
 
     variable: str
@@ -40,12 +48,20 @@ class _Leaf(NamedTuple):
     type: Type
 
 
-def is_worth_widening(model: Model, states: int, ignored: Collection[str] = ()) -> bool:
-    """Twice the spread has many times the states, so a large model must be able to count, or have a limit on time."""
+def is_worth_widening(model: Model, states: int) -> bool:
+    """Twice the bound has many times the states, so a large model must be able to count, or have a limit on time."""
     if states <= FEW_STATES or timing_of(model).leader_within is not None:
         return True
-    types = (leaf.type for leaf in _leaves(model) if leaf.slot not in ignored)
-    return not all(isinstance(typ, BoolType | EnumType) and typ.size <= _ROLES for typ in types)
+    leaves = [*leaves_of(model)]
+    if len(leaves) > 2 or any(model.variables[leaf.variable].width > len(parties(model)) for leaf in leaves):
+        return True
+    has_number = any(isinstance(leaf.type, IntType) for leaf in leaves)
+    return has_number or prod(leaf.type.size for leaf in leaves) > _ROLE_AND_FLAG
+
+
+def compares_beyond_spread(system: TransitionSystem) -> bool:
+    distance = max(system.compared_distances, default=0)
+    return distance > 1 and any(counter.spread <= distance for counter in counter_types(system.model))
 
 
 def cost_of(found: Run) -> int:
@@ -68,32 +84,65 @@ def variety_in(found: Run) -> Variety:
 
 def variety_of(reached: ReachedStates) -> Variety:
     system = reached.system
-    cells = {leaf: _cells_of(system, leaf) for leaf in _leaves(system.model)}
-    view = View(reached, [*chain(*cells.values())])
+    model = system.model
+    ceilings = ceilings_of(model)
+    cells = {leaf: _cells_of(system, leaf) for leaf in leaves_of(model) if (leaf.variable, leaf.place) not in ceilings}
+    faults = _cells_by_variable(system, [name for name in model.variables if _is_given(model, name)])
+    roles = _cells_by_variable(system, _leadership(system))
+    view = View(reached, [*chain(*cells.values(), *faults, *roles)])
     states = view.distinct(np.concatenate([*map(view.distinct, reached.blocks())]))
 
-    seen = set()
+    def rows(own: list[int]) -> Words:
+        values = [values_of(states, field) for cell in own for field in reached.layout.places[cell].fields]
+        return np.array(values, np.uint64).reshape(len(values), len(states))
+
+    seen = set[tuple[str, tuple[int, ...]]]()
     for leaf, own in cells.items():
-        values = np.array([values_of(states, field) for cell in own for field in reached.layout.places[cell].fields])
-        if isinstance(leaf.type, BoolType):  # flags count by how many are set
-            values = values.sum(axis=0)
-        seen |= {(leaf.slot, leaf.place, int(value)) for value in np.unique(values)}
+        # A count may take all its values harmlessly, without a fault or in a leader. Which node, symmetry decides.
+        context = [*faults, *roles] if isinstance(leaf.type, IntType) else faults
+        affected = [np.count_nonzero(rows(group), axis=0) for group in context]
+        is_flag = isinstance(leaf.type, BoolType)  # flags count by how many are set
+        for row in [rows(own).sum(axis=0)] if is_flag else rows(own):
+            combinations = np.unique(np.array([row, *affected], np.int64), axis=1)
+            seen |= {(leaf.variable, (leaf.place, *one)) for one in combinations.T.tolist()}
+    if compares_beyond_spread(system):  # this is new with each spread that is still too narrow
+        seen.add((FAR_DISTANCE, (widening_of(model),)))
     return frozenset(seen)
 
 
-def _cells_of(system: TransitionSystem, leaf: _Leaf) -> list[int]:
+def _leadership(system: TransitionSystem) -> list[str]:
+    """Return the variables that tell whether a node leads."""
+    model = system.model
+    cells = cells_in([system.compile_predicate("elected", elected).value]) if has_leaders(model) else ()
+    names = {system.cells[cell].variable for cell in cells}
+    return sorted(name for name in names if not counters_in(model.variables[name]))
+
+
+def _cells_by_variable(system: TransitionSystem, names: list[str]) -> list[list[int]]:
+    return [[cell for cell in system.places[name][1] if cell not in system.constants] for name in names]
+
+
+def _cells_of(system: TransitionSystem, leaf: StoredLeaf) -> list[int]:
     _, cells = system.places[leaf.variable]
     width = entry_type(system.model, leaf.variable).width
     return [cell for cell in cells[leaf.place :: width] if cell not in system.constants]
 
 
-def _leaves(model: Model) -> Iterator[_Leaf]:
+def leaves_of(model: Model) -> Iterator[StoredLeaf]:
     """Yield what the algorithm stores, other than counters and names of nodes."""
-    for name, declared in model.declared_variables.items():
-        is_given = declared.position is not None and is_environment_file(declared.position.file)
-        if name in model.variables and name not in model.networks and not is_given and not holds_nodes(model, name):
+    for name in model.declared_variables:
+        is_own = name in model.variables and name not in model.networks and not _is_given(model, name)
+        if is_own and not holds_nodes(model, name):
             parts = enumerate(_parts(name, entry_type(model, name)))
-            yield from (_Leaf(name, place, slot, typ) for place, (slot, typ) in parts if not counters_in(typ))
+            yield from (StoredLeaf(name, place, slot, typ) for place, (slot, typ) in parts if not counters_in(typ))
+
+
+def _is_given(model: Model, variable: str) -> bool:
+    """Return whether a variable belongs to the faults."""
+    if variable in (EARLY_TIMEOUTS_LEFT, SLOW_LINKS_LEFT):
+        return True
+    declared = model.declared_variables.get(variable)
+    return declared is not None and declared.position is not None and is_environment_file(declared.position.file)
 
 
 def _parts(slot: str, typ: Type) -> list[tuple[str, Type]]:

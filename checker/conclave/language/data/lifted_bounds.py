@@ -23,7 +23,10 @@ COUNTED_SLOT = "counted "
 STRICT = "strict spread"
 """Name of the size that marks a counted model in which only ``within`` may cut off a step."""
 LEAST_SPREAD = "least spread"
-"""Name of the size that widens all counters."""
+"""Name of the size that widens the declared counters."""
+WIDENED = "widening of bounds"
+"""Name of the size by which all spreads and ceilings are multiplied."""
+_CEILING = "ceiling of "
 _SLOT = "__slot__"
 
 
@@ -43,7 +46,7 @@ def lifted_end(model: Any, end: int) -> int:
 def lifted_spread(model: Any, spread: int) -> int:
     """Return the spread of a counter in ``model``."""
     if hasattr(model, "parameters"):
-        spread = max(spread, size_overrides(model).get(LEAST_SPREAD, 0))
+        spread = max(spread * widening_of(model), size_overrides(model).get(LEAST_SPREAD, 0))
     return Ceiling(max(spread, size_overrides(model)[LIFTED] - 1)) if is_lifted(model) else spread
 
 
@@ -76,14 +79,34 @@ def is_counted(model: Any) -> bool:
 
 
 def is_widened(model: Any) -> bool:
-    return hasattr(model, "parameters") and LEAST_SPREAD in size_overrides(model)
+    return hasattr(model, "parameters") and WIDENED in size_overrides(model)
+
+
+def widening_of(model: Any) -> int:
+    return size_overrides(model).get(WIDENED, 1)
+
+
+def ceiling_name(variable: str, leaf: int) -> str:
+    return f"{_CEILING}{variable} {leaf}"
+
+
+def ceilings_of(model: Any) -> dict[tuple[str, int], int]:
+    """Return a limit for some leaves of variables. A step ignores ``within`` if it starts below all of them."""
+    ceilings = {}
+    for name, bound in size_overrides(model).items() if is_widened(model) else ():
+        if name.startswith(_CEILING):
+            variable, leaf = name.removeprefix(_CEILING).split()
+            ceilings[variable, int(leaf)] = bound * widening_of(model)
+    return ceilings
 
 
 def ignores_bounds(model: Any) -> bool:
-    """Return whether ``within`` is ignored.
+    """Return whether ``within`` is ignored in all states.
 
     In a counted model it limits distances. Absolute counters have none, and widened ones have their spread for that.
     """
+    if ceilings_of(model):
+        return False
     return is_lifted(model) or (is_counted(model) and (bool(absolute_limit(model)) or is_widened(model)))
 
 
@@ -113,5 +136,5 @@ def counter_instead(model: Any, known: Mapping[str, Any], size_name: str = "") -
     if kind is None:
         return None
     first = next(name for name, value in sizes.items() if name.startswith(COUNTED_SLOT) and value == kind)
-    spread = absolute_limit(model) or max(sizes[COUNTED], sizes.get(LEAST_SPREAD, 0))
+    spread = absolute_limit(model) or sizes[COUNTED] * sizes.get(WIDENED, 1)
     return CounterType(first.removeprefix(COUNTED_SLOT), spread, -kind, is_strict=STRICT in sizes)

@@ -73,7 +73,7 @@ from conclave.semantics.compiler.typed_values import (
     unwrap,
 )
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, postorder
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""
@@ -92,6 +92,7 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
                 raise node.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method")
             return evaluator.truth(result, node)
 
+    _record_distance(evaluator, a, b)
     if relation == "==":
         return equal(evaluator, a, b, node)
     if relation == "!=":
@@ -100,6 +101,15 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
     if relation in (">", ">="):
         a, b = b, a
     return _less(evaluator, a, b, strict=relation in ("<", ">"), node=node)
+
+
+def _record_distance(evaluator: Evaluator, a: Any, b: Any) -> None:
+    """Record the 30 of ``term - epoch > 30``."""
+    cells = evaluator.context.cells
+    if cells.differences and has_type(a, types.IntType) and has_type(b, types.IntType):
+        constants = {abs(one.leaf.high) for one in (a, b) if one.leaf.is_const}
+        if constants and not cells.differences.isdisjoint(postorder([a.leaf, b.leaf])):
+            cells.compared_distances |= constants
 
 
 def entries_of(evaluator: Evaluator, value: Any) -> Entries:

@@ -508,6 +508,7 @@ class Compiler:
             later_predicates=self._later_predicates,
             terms=self.terms,
             inspected_networks=self.cells.inspected_networks,
+            compared_distances=self.cells.compared_distances,
             deadlines=None if self._clocked is None else self._clocked.deadlines(),
         )
 

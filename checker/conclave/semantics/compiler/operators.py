@@ -170,12 +170,16 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
     """Unbounded counters (see ``Counter``) allow only a difference and an increment."""
     terms = evaluator.terms
     if op == "-" and is_counter(a) and is_counter(b):
-        return integer(terms.counter_distance(*comparable_pair(evaluator, a, b, node)))
+        difference = integer(terms.counter_distance(*comparable_pair(evaluator, a, b, node)))
+        if not difference.leaf.is_const:
+            evaluator.context.cells.differences.add(difference.leaf)
+        return difference
     if op == "+" and is_counter(a) != is_counter(b):
         counter, addend = (a, b) if is_counter(a) else (b, a)
         counter = evaluator.not_none(counter, "None where a number is needed", node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
+            evaluator.context.cells.compared_distances.add(increment.low)  # as in ``term > epoch + 30``
             total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 

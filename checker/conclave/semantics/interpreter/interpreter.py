@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
-from conclave.language.data.lifted_bounds import ignores_bounds
+from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
@@ -51,6 +51,7 @@ class Interpreter:
         self.model = model
         self._keeps_frames = keeps_frames
         self._is_lifted = ignores_bounds(model)
+        self._ceilings = ceilings_of(model)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -167,7 +168,8 @@ class Interpreter:
         self._load(state)
         sent_messages(self.model).clear()
         last: Exception | None = None
-        with LimitRecorder(self._is_lifted) as limits, code.applied():
+        is_lifted = self._is_below_ceilings(state) if self._ceilings else self._is_lifted
+        with LimitRecorder(is_lifted) as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
             except Disabled as obstacle:  # The common case. Its frames would burden the garbage collector.
@@ -176,6 +178,11 @@ class Interpreter:
                 last = obstacle
             first = limits.error or (Beyond() if limits.is_beyond else last)
             return first, last
+
+    def _is_below_ceilings(self, state: State) -> bool:
+        types = self.model.variables
+        values = dict(zip(types, state, strict=True))
+        return all(types[name].split(values[name])[leaf] < limit for (name, leaf), limit in self._ceilings.items())
 
     def execute_strictly(self, state: State, step: Step) -> None:
         """Execute a step, and raise its first obstacle where it occurs. Bounds count even in a lifted model."""

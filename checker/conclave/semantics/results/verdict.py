@@ -99,8 +99,8 @@ class StallTest(NamedTuple):
     extremes: int = 0
 
 
-Variety = frozenset[tuple[str, int, int]]
-"""The values in a search's states, but for counters, times and messages: each after its variable and its leaf."""
+Variety = frozenset[tuple[str, tuple[int, ...]]]
+"""The values that each variable takes in a search, under each set of faults. See ``checking/timing/variety.py``."""
 
 
 @dataclass(frozen=True, repr=False)
@@ -175,7 +175,7 @@ class Verdict:
     stall_test: StallTest | None = None
     """None if nothing has looked."""
     variety: Variety | None = None
-    """None unless a search with a wider spread may follow."""
+    """None unless a search with wider bounds may follow."""
 
     def __post_init__(self) -> None:
         cause = None

@@ -24,7 +24,7 @@ from conclave.checking.questions import has_default_stall, uses_zones
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
-from conclave.language.data.lifted_bounds import is_lifted, is_widened
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
@@ -283,15 +283,16 @@ def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
 
 def _variety(exploration: Exploration, result: Run) -> Variety | None:
     model = exploration.model
-    is_wider = is_widened(model) or is_lifted(model)
+    is_wider = is_widened(model)
     is_at_horizon = is_wider or bool(result.verdicts[0].horizon)
     is_cut_short = result.lacked_resources or result.interrupted
     if not is_at_horizon or is_cut_short or exploration.persistent is not None or not timing_of(model).has_durations:
         return None
     from conclave.checking.timing.situations import ReachedStates
-    from conclave.checking.timing.variety import is_worth_widening, variety_of
+    from conclave.checking.timing.variety import compares_beyond_spread, is_worth_widening, variety_of
 
     is_needed = is_wider or is_worth_widening(model, exploration.search.states)
+    is_needed |= compares_beyond_spread(exploration.system)
     return variety_of(ReachedStates.of(exploration)) if is_needed else None
 
 

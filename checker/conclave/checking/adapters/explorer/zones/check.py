@@ -40,7 +40,7 @@ from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
-from conclave.language.data.lifted_bounds import is_lifted
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.language.rules import RuleKind
@@ -308,7 +308,7 @@ class _ZoneCheck:
         )
         if has_default_stall(self._model):
             self._stall_test = examine_stall(self._model, states)
-        if space.system.horizon or is_lifted(self._model):
+        if space.system.horizon or is_widened(self._model):
             self._variety = variety_of(states)
 
     # The result.

@@ -129,7 +129,7 @@ class ZoneRuns:
     # Verdicts.
 
     def passing_of_time(self, builder: VerdictBuilder) -> Verdict:
-        """``further/tied_outages.py`` and ``wider_spreads.py`` need the figure even if recovery is not checked."""
+        """``further/tied_outages.py`` and ``wider_horizons.py`` need the figure even if recovery is not checked."""
         self._require_passing_time()
         needs_figure = self._space.automaton.timing.leader_within is not None and (
             self._ties.any() or self.at_horizon.any()
