@@ -77,7 +77,6 @@ VERDICTS = [
     ("term_gap", {}, "uniqueness", NO_PROOF),
     ("tick_leaky", {}, "uniqueness", NO_PROOF),
     ("sentinel_turns", {"n": 3, "crashes": 1, "slow_links": 0}, "recovery", {HOLDS}),
-    ("token_leaky", {}, "uniqueness", NO_PROOF),
     ("late_boot", {}, "uniqueness", NO_PROOF),
     ("spent_terms", {}, "recovery", NO_PROOF),
     ("spent_terms", {}, "no dead end", NO_PROOF),

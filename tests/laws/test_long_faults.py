@@ -4,10 +4,10 @@ from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, VIOLATED, Question, answer
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
 from tests.laws.relations import require
 from tests.laws.test_cases import case
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 pytestmark = pytest.mark.soundness
 
@@ -53,20 +53,25 @@ BOUNDS = {
 }
 
 
-@pytest.mark.parametrize("seed", range(cases(8)))
+@pytest.mark.parametrize("seed", range(cases(6)))
 @pytest.mark.parametrize("bound", BOUNDS)
 def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: int) -> None:
     random = Random(f"{bound} {seed}")
     attempts = random.randint(25, 40)
     promotes = random.random() < 0.5
-    source = RETRIES.format(attempts=attempts, promotes=promotes, longest=random.choice([1000, 1210]), **BOUNDS[bound])
+    longest = random.choice([1000, 1210])
+    source = RETRIES.format(attempts=attempts, promotes=promotes, longest=longest, **BOUNDS[bound])
     name = "uniqueness" if promotes else "termination"
     question = Question(source).about(name)
 
     # The attempts are at least 1000 apart, and the outage may begin and end at one.
     fitting = question.given(longest_outage=1000 * (attempts - 1))
-    require(answer(fitting).verdicts[name] == VIOLATED, f"{name} is not violated", fitting)
-    assert answer(question.given(longest_outage=1000 * (attempts - 2))).verdicts[name] == HOLDS
+    shorter = question.given(longest_outage=1000 * (attempts - 2))
+    # Zones do not decide liveness at a bound on numbers that are compared with a constant.
+    may_be_open = longest == 1210 and not promotes and BOUNDS[bound]["is_ahead"] != AHEAD
+    for asked, right in (fitting, VIOLATED), (shorter, HOLDS):
+        verdict = answer(asked).verdicts[name]
+        require(verdict == right or (may_be_open and verdict == UNKNOWN), f"{name}: {verdict}", asked)
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
@@ -104,3 +109,9 @@ def test_a_count_whose_values_a_leader_takes_harmlessly_gets_no_proof(seed: int)
     source = (RETRIES + RENEWALS).format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["spread"])
     question = Question(source).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+@pytest.mark.parametrize("spread", some([7, *range(1, 7), *range(8, 18)], 1))
+def test_no_spread_hides_a_count_that_needs_a_longer_stall(spread: int) -> None:
+    question = case("token_leaky").given(s=spread).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)

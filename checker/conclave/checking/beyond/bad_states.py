@@ -50,8 +50,16 @@ class ViolationSearch(ABC):
     def delete_faults(self) -> None:
         """Delete the faults that fair steps can replace."""
         assert self.found is not None
-        if self.found.faults:
-            self.found = Shrinker(self._stepper, Candidate(self.found, None), self._real_prefix).shrink().walk
+        if not self.found.faults:
+            return
+        run = Candidate(self.found, None)
+        # Testing each attempt for spuriousness takes seconds on a long run, and is rarely needed.
+        shrunk: Candidate | None = None
+        with self._stepper.work.separately(self._stepper.work.steps):
+            hopeful = Shrinker(self._stepper, run, self.confirm).shrink()
+        with suppress(OutOfWork):
+            shrunk = self._real_prefix(hopeful)
+        self.found = (shrunk or Shrinker(self._stepper, run, self._real_prefix).shrink()).walk
 
     def shorten(self) -> None:
         """Delete steps, and those that depend on them, while the walk still violates the property."""

@@ -54,10 +54,11 @@ def longer_stall(check: Check) -> Restart | list[Evidence]:
 
 def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Restart | list[Evidence]:
     earlier = StallTest()
+    is_counting = test.extremes > 0
     for _ in range(_MAX_DOUBLINGS):
-        is_counting = test.extremes > earlier.extremes
         if not is_counting and not (test.situations > earlier.situations and _is_small(check, found)):
             return []
+        known = variety_in(found)
         timing = timing_of(found.model)
         doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
         is_worth_waiting = is_counting and not check.result.violated
@@ -79,9 +80,11 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         if further is None or not found.is_complete:
             is_open = found.interrupted or found.lacked_resources or is_counting
             return _untested(check, names, found) if is_open else []
+        # At a horizon, the extremes include counters, which may take fewer values while a count takes more.
+        is_counting = further.extremes > test.extremes or bool(known and variety_in(found) - known)
         earlier = test
         test = further
-    return _untested(check, names, found) if test.extremes > earlier.extremes else []
+    return _untested(check, names, found) if is_counting else []
 
 
 def _with_room(check: Check, names: list[str], found: Run) -> Run:
