@@ -1,5 +1,6 @@
 """A bound on the terms does not hide what a node does after many attempts to reach a store."""
 
+from itertools import product
 from random import Random
 
 import pytest
@@ -53,7 +54,7 @@ BOUNDS = {
 }
 
 
-@pytest.mark.parametrize("seed", range(cases(6)))
+@pytest.mark.parametrize("seed", some(range(6), 1))
 @pytest.mark.parametrize("bound", BOUNDS)
 def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: int) -> None:
     random = Random(f"{bound} {seed}")
@@ -74,7 +75,7 @@ def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: in
         require(verdict == right or (may_be_open and verdict == UNKNOWN), f"{name}: {verdict}", asked)
 
 
-@pytest.mark.parametrize("seed", range(cases(8)))
+@pytest.mark.parametrize("seed", some(range(8), 1))
 def test_rounds_that_fail_after_a_long_outage_get_no_proof(seed: int) -> None:
     random = Random(seed)
     failures = random.randint(3, 12)
@@ -86,11 +87,14 @@ def test_rounds_that_fail_after_a_long_outage_get_no_proof(seed: int) -> None:
     require(not proved, f"{proved} hold", question)
 
 
-@pytest.mark.parametrize("seed", range(cases(8)))
-def test_a_distance_beyond_the_spread_gets_no_proof(seed: int) -> None:
-    distance = Random(seed).randint(60, 90)  # more than a small model gets in any case
-    is_far = [f"self.term[i] > self.epoch + {distance}", f"{distance} <= self.term[i] - self.epoch"][seed % 2]
-    source = RETRIES.format(attempts=1, promotes=f"{is_far} or False", longest=1000, **BOUNDS["spread"])
+DISTANCES = ["{a} > {b} + {k}", "{k} <= {a} - {b}", "{k} - ({a} - {b}) < 0", "({a} - {b}) * 1000 > {k}000"]
+
+
+@pytest.mark.parametrize(("bound", "form"), some([*product(["spread", "within", "absolute", "range"], DISTANCES)], 2))
+def test_a_distance_beyond_the_bound_gets_no_proof(bound: str, form: str) -> None:
+    distance = Random(bound + form).randint(60, 90)  # more than a small model gets in any case
+    is_far = form.format(a="self.term[i]", b="self.epoch", k=distance)
+    source = RETRIES.format(attempts=1, promotes=f"{is_far} or False", longest=1000, **BOUNDS[bound])
     question = Question(source.replace("self.tries[i] += 1", "pass")).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
 
@@ -115,3 +119,12 @@ def test_a_count_whose_values_a_leader_takes_harmlessly_gets_no_proof(seed: int)
 def test_no_spread_hides_a_count_that_needs_a_longer_stall(spread: int) -> None:
     question = case("token_leaky").given(s=spread).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
+@pytest.mark.parametrize("attempts", some(range(60, 100, 10), 1))
+def test_a_count_in_a_range_is_not_taken_for_a_term(attempts: int) -> None:
+    source = RETRIES.format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["range"])
+    shared = Question(source.replace("Range(0, 4)", "Range(0, 256)").replace("N, int", "N, Term")).about("uniqueness")
+    require(answer(shared).verdicts["uniqueness"] != HOLDS, "uniqueness holds", shared)
+    too_small = Question(source.replace("N, int", f"N, Range(0, {attempts // 2})")).about("no model error")
+    require(answer(too_small).verdicts["no model error"] != HOLDS, "no model error holds", too_small)

@@ -31,25 +31,29 @@ def _with_movable_bounds(found: Run) -> Iterator[Model]:
         yield model
         return
 
-    bound = max(largest_bound(model) or INITIAL_SIZE, 1)
+    bound = largest_bound(model)
     copy = copy_of(found, (), [])
     if copy is not None and copy.blank.is_exact and bounds_only_counters(model, copy.blank.ranges):
         with suppress(ModelMistake):
-            yield copy.with_spread(bound)
+            yield copy.with_spread(bound or INITIAL_SIZE)
     yield _with_ceilings(model, bound)
 
 
-def _with_ceilings(model: Model, bound: int) -> Model:
+def _with_ceilings(model: Model, bound: int | None) -> Model:
     """Without a number to put a ceiling on, the copy has no bounds, and its search ends at a limit on states."""
     slots = bounded_slots(model)
     numbers = {leaf: leaf.type for leaf in leaves_of(model) if leaf.slot in slots and isinstance(leaf.type, IntType)}
     grows_as_needed = bool(numbers) and all(typ.is_open for typ in numbers.values())
     if not grows_as_needed and (lifted := lift(model, {})) is not None:
-        model = lift(model, extensible_ranges(lifted)) or lifted
+        own = {
+            leaf.type.size_name for leaf in leaves_of(lifted) if leaf.slot in slots and isinstance(leaf.type, IntType)
+        }
+        ranges = {name: size for name, size in extensible_ranges(lifted).items() if name in own or not numbers}
+        model = lift(model, ranges) or lifted
 
     ceilings: dict[str, int] = {}
-    for leaf in numbers:
+    for leaf, typ in numbers.items():
         width = entry_type(model, leaf.variable).width
         places = range(leaf.place, model.variables[leaf.variable].width, width)
-        ceilings |= {ceiling_name(leaf.variable, place): bound for place in places}
+        ceilings |= {ceiling_name(leaf.variable, place): bound or typ.most for place in places}
     return resized(model, ceilings)

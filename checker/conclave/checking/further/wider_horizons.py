@@ -19,8 +19,8 @@ from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import CutShort, Doubt, Evidence, if_cut_short
 from conclave.checking.further.stopped_time import urgent_cuts
 from conclave.checking.timing.variety import (
-    FAR_DISTANCE,
     FEW_STATES,
+    UNMET_THRESHOLD,
     cost_of,
     is_worth_widening,
     limit_after,
@@ -78,12 +78,13 @@ def search_wider(check: Check, earlier: Run, names: list[str], factor: int) -> R
 
 def _may_hide_behavior(result: Run) -> bool:
     model = next(widened_copies(result, 2), result.model)  # its terms are counters, and so are no counts
-    return is_worth_widening(model, cost_of(result)) or any(name == FAR_DISTANCE for name, _ in variety_in(result))
+    return is_worth_widening(model, cost_of(result)) or any(name == UNMET_THRESHOLD for name, _ in variety_in(result))
 
 
 def _stride(found: Run) -> int:
     """Most of the time of a tiny model goes into compiling."""
-    return 4 if 0 < cost_of(found) <= FEW_STATES // 4 else 2
+    is_tiny = 0 < cost_of(found) <= FEW_STATES // 4
+    return 4 if is_tiny and 4 * widening_of(found.model) <= _MAX_WIDENING else 2
 
 
 def _is_lost(found: Run, name: str) -> bool:
@@ -125,7 +126,7 @@ def _without_proof(check: Check, found: Run, names: list[str]) -> Iterator[Evide
 
 
 def _doubt(verdict: Verdict, factor: int) -> Doubt:
-    reason = f"no violation up to the horizon (--bounded accepts that), but with bounds {factor} times as wide"
+    reason = f"the horizon may hide a violation (--bounded accepts that); with bounds {factor} times as wide"
     reason += f": {verdict.reason}" if verdict.outcome is Outcome.UNKNOWN else " it fails; widen them to see that run"
     cause = verdict.cause if verdict.cause is not None and verdict.lacked_resources else Cause.HORIZON
     shown_by = verdict if verdict.cause is Cause.HORIZON else None

@@ -13,8 +13,8 @@ import numpy as np
 from conclave.checking.knowledge.owners import holds_nodes
 from conclave.checking.timing.own_steps import entry_type
 from conclave.checking.timing.situations import ReachedStates, View, Words, values_of
-from conclave.language.data.counters import counter_types, counters_in
-from conclave.language.data.lifted_bounds import ceilings_of, slot_name, widening_of
+from conclave.language.data.counters import counters_in
+from conclave.language.data.lifted_bounds import ceilings_of, slot_name
 from conclave.language.data.types import BoolType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.election import has_leaders
@@ -36,7 +36,7 @@ _GROWTH = 4
 """A wider search may have so many times the states of the user's question."""
 _ROLE_AND_FLAG = 8
 """A node that can store more values may count with them."""
-FAR_DISTANCE = "a comparison beyond the spread"
+UNMET_THRESHOLD = "an unmet threshold"
 
 
 class StoredLeaf(NamedTuple):
@@ -57,11 +57,6 @@ def is_worth_widening(model: Model, states: int) -> bool:
         return True
     has_number = any(isinstance(leaf.type, IntType) for leaf in leaves)
     return has_number or prod(leaf.type.size for leaf in leaves) > _ROLE_AND_FLAG
-
-
-def compares_beyond_spread(system: TransitionSystem) -> bool:
-    distance = max(system.compared_distances, default=0)
-    return distance > 1 and any(counter.spread <= distance for counter in counter_types(system.model))
 
 
 def cost_of(found: Run) -> int:
@@ -105,8 +100,7 @@ def variety_of(reached: ReachedStates) -> Variety:
         for row in [rows(own).sum(axis=0)] if is_flag else rows(own):
             combinations = np.unique(np.array([row, *affected], np.int64), axis=1)
             seen |= {(leaf.variable, (leaf.place, *one)) for one in combinations.T.tolist()}
-    if compares_beyond_spread(system):  # this is new with each spread that is still too narrow
-        seen.add((FAR_DISTANCE, (widening_of(model),)))
+    seen |= {(UNMET_THRESHOLD, (gap,)) for gap in system.unmet_thresholds}  # these are new while they shrink
     return frozenset(seen)
 
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, WideSetType
+from conclave.language.data.lifted_bounds import ceilings_of
 from conclave.semantics.compiler.conversion import (
     ConversionError,
     count_present,
@@ -73,7 +74,8 @@ from conclave.semantics.compiler.typed_values import (
     unwrap,
 )
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, postorder
+from conclave.semantics.transitions.expr import Expr, Sort, cells_in, postorder
+from conclave.semantics.transitions.substitution import substitute
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""
@@ -92,7 +94,7 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
                 raise node.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method")
             return evaluator.truth(result, node)
 
-    _record_distance(evaluator, a, b)
+    _record_threshold(evaluator, a, b)
     if relation == "==":
         return equal(evaluator, a, b, node)
     if relation == "!=":
@@ -103,13 +105,22 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
     return _less(evaluator, a, b, strict=relation in ("<", ">"), node=node)
 
 
-def _record_distance(evaluator: Evaluator, a: Any, b: Any) -> None:
-    """Record the 30 of ``term - epoch > 30``."""
+def _record_threshold(evaluator: Evaluator, a: Any, b: Any) -> None:
+    """Record by how much a spread or a ceiling keeps the sides of a comparison apart, as in ``term - epoch > 30``."""
     cells = evaluator.context.cells
-    if cells.differences and has_type(a, types.IntType) and has_type(b, types.IntType):
-        constants = {abs(one.leaf.high) for one in (a, b) if one.leaf.is_const}
-        if constants and not cells.differences.isdisjoint(postorder([a.leaf, b.leaf])):
-            cells.compared_distances |= constants
+    are_counters = has_type(a, types.CounterType) and has_type(b, types.CounterType)
+    if not are_counters and not (has_type(a, types.IntType) and has_type(b, types.IntType)):
+        return
+    sides = [a.leaf, b.leaf]
+    is_bounded = are_counters and max(a.leaf.low, b.leaf.low) > 1
+    is_bounded |= bool(cells.differences) and not cells.differences.isdisjoint(postorder(sides))
+    for (name, leaf), ceiling in ceilings_of(evaluator.model).items():
+        if (cell := cells.places[name].rows[0][leaf]) in cells_in([a.leaf, b.leaf]):
+            below_ceiling = {cell: evaluator.terms.cell(cell, 0, ceiling, Sort.INT)}
+            sides = [substitute(evaluator.terms, side, below_ceiling, {}) for side in sides]
+            is_bounded = True
+    if is_bounded and (gap := max(side.low for side in sides) - min(side.high for side in sides)) >= 0:
+        cells.unmet_thresholds.add(gap)
 
 
 def entries_of(evaluator: Evaluator, value: Any) -> Entries:

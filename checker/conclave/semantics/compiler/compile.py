@@ -508,7 +508,7 @@ class Compiler:
             later_predicates=self._later_predicates,
             terms=self.terms,
             inspected_networks=self.cells.inspected_networks,
-            compared_distances=self.cells.compared_distances,
+            unmet_thresholds=self.cells.unmet_thresholds,
             deadlines=None if self._clocked is None else self._clocked.deadlines(),
         )
 

@@ -68,7 +68,7 @@ class Cells:
     inspected_networks: set[str] = field(default_factory=set)
     differences: set[Expr] = field(default_factory=set)
     """The results of subtracting one unbounded counter from another."""
-    compared_distances: set[int] = field(default_factory=set)
+    unmet_thresholds: set[int] = field(default_factory=set)
     meter: Meter = field(default_factory=Meter)
     _reads: dict[int, Expr] = field(default_factory=dict)
     _counted_terms: int = 0

@@ -179,7 +179,6 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
         counter = evaluator.not_none(counter, "None where a number is needed", node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
-            evaluator.context.cells.compared_distances.add(increment.low)  # as in ``term > epoch + 30``
             total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 

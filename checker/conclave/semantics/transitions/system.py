@@ -308,8 +308,8 @@ class TransitionSystem:
     terms: Terms = field(default_factory=Terms)
     inspected_networks: set[str] = field(default_factory=set)
     """Those whose messages or stalls a step or any predicate so far counts or looks at."""
-    compared_distances: set[int] = field(default_factory=set)
-    """What they add to a counter, or compare a difference of two with. Beyond the spread, that is folded away."""
+    unmet_thresholds: set[int] = field(default_factory=set)
+    """For each comparison whose sides a bound keeps apart, the gap. The comparison itself may be folded away."""
     reduction: Reduction | None = None
     ignored: tuple[IgnoredMessages, ...] = ()
     deadlines: Deadlines | None = None

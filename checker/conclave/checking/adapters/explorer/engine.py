@@ -289,10 +289,10 @@ def _variety(exploration: Exploration, result: Run) -> Variety | None:
     if not is_at_horizon or is_cut_short or exploration.persistent is not None or not timing_of(model).has_durations:
         return None
     from conclave.checking.timing.situations import ReachedStates
-    from conclave.checking.timing.variety import compares_beyond_spread, is_worth_widening, variety_of
+    from conclave.checking.timing.variety import is_worth_widening, variety_of
 
     is_needed = is_wider or is_worth_widening(model, exploration.search.states)
-    is_needed |= compares_beyond_spread(exploration.system)
+    is_needed |= bool(exploration.system.unmet_thresholds)
     return variety_of(ReachedStates.of(exploration)) if is_needed else None
 
 
