@@ -16,7 +16,7 @@ from conclave import assert_holds, check, check_faults, explore
 from conclave.base.channel import Channel
 from conclave.base.deadline import Cause, Deadline, OutOfTime, reraising_ctrl_c, time_limit
 from conclave.base.waiting import start_in_thread
-from conclave.base.worker import FreshWorker, contained
+from conclave.base.worker import FreshWorker, Worker, contained
 from conclave.checking.adapters.auto.worker import start_engine
 from conclave.checking.engine import PortfolioRole, engines
 from conclave.command.main import main
@@ -206,3 +206,25 @@ def test_the_command_writes_its_page_after_ctrl_c(tmp_path, monkeypatch):
     monkeypatch.setattr("conclave.checking.sizes.sizing.suggest_sizes", interrupted)
     assert main(["explore", "ring", "n=2", "--output", str(tmp_path / "page.html")]) == 0
     assert (tmp_path / "page.html").exists()
+
+
+def test_ctrl_c_that_another_thread_receives_during_a_fork_leaves_no_process(monkeypatch):
+    fork = os.fork
+    is_over = threading.Event()
+    bystander = threading.Thread(target=is_over.wait)
+
+    def interrupted_fork():
+        child = fork()
+        if child:
+            signal.pthread_kill(bystander.ident, signal.SIGINT)
+            time.sleep(0.1)
+        return child
+
+    monkeypatch.setattr(os, "fork", interrupted_fork)
+    bystander.start()
+    try:
+        with pytest.raises(KeyboardInterrupt), contained():
+            Worker("a search", Channel.receive)
+    finally:
+        is_over.set()
+        bystander.join()

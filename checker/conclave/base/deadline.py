@@ -257,14 +257,32 @@ def uninterrupted() -> Iterator[None]:
     if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "pthread_sigmask"):
         yield
         return
-    old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
-    outer = _uninterrupted_process
+    with _deferring_handler():
+        old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+        outer = _uninterrupted_process
+        try:
+            _uninterrupted_process = os.getpid()
+            yield
+        finally:
+            _uninterrupted_process = outer
+            signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
+
+
+@contextmanager
+def _deferring_handler() -> Iterator[None]:
+    """A mask covers one thread. If another receives the signal, Python still runs the handler in the main thread."""
+    handler = signal.getsignal(signal.SIGINT)
+    if not callable(handler):
+        yield
+        return
+    received: list[int] = []
+    signal.signal(signal.SIGINT, lambda signum, frame: received.append(signum))
     try:
-        _uninterrupted_process = os.getpid()
         yield
     finally:
-        _uninterrupted_process = outer
-        signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
+        signal.signal(signal.SIGINT, handler)
+        if received:
+            handler(received[0], None)
 
 
 GRACE_SECONDS = 0.3
