@@ -128,3 +128,46 @@ def test_a_count_in_a_range_is_not_taken_for_a_term(attempts: int) -> None:
     require(answer(shared).verdicts["uniqueness"] != HOLDS, "uniqueness holds", shared)
     too_small = Question(source.replace("N, int", f"N, Range(0, {attempts // 2})")).about("no model error")
     require(answer(too_small).verdicts["no model error"] != HOLDS, "no model error holds", too_small)
+
+
+PHASES = """
+from typing import Literal
+
+from conclave import Counter, Election, Map, Param, Party, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    store = Party("store", crashes=1, restarts=1)
+    term = Map(N, Counter(spread={spread}))
+    role = Map(N, Literal["calm", "worried", "desperate", "leader"])
+    retried = Map(N, bool)
+
+    @timeout(i=N, after=(1000, 2000))
+    def campaign(self, i):
+        when(i == 1 and self.role[i] != "leader" and not (self.role[i] == "desperate" and self.retried[i]))
+        self.term[i] += 1
+        if self.is_up(self.store):
+            self.role[i] = "leader"
+        elif self.retried[i]:
+            self.role[i] = "worried" if self.role[i] == "calm" else "desperate"
+        self.retried[i] = not self.retried[i] and self.role[i] != "leader"
+
+    @timeout(i=N, after=(100, 1900))
+    def poll(self, i):  # makes the search large
+        pass
+
+    def is_leader(self, i):
+        return self.role[i] == "leader"
+
+    def can_elect(self):
+        return self.is_up(self.store)
+"""
+
+
+@pytest.mark.parametrize("spread", some([3, 2, 4], 1))
+def test_a_large_model_that_counts_in_a_role_and_a_flag_gets_no_proof(spread: int) -> None:
+    question = Question(PHASES.format(spread=spread)).about("termination")
+    require(answer(question).verdicts["termination"] != HOLDS, "termination holds", question)

@@ -20,7 +20,6 @@ from conclave.checking.evidence import CutShort, Doubt, Evidence, if_cut_short
 from conclave.checking.further.stopped_time import urgent_cuts
 from conclave.checking.timing.variety import (
     FEW_STATES,
-    UNMET_THRESHOLD,
     cost_of,
     is_worth_widening,
     limit_after,
@@ -78,7 +77,7 @@ def search_wider(check: Check, earlier: Run, names: list[str], factor: int) -> R
 
 def _may_hide_behavior(result: Run) -> bool:
     model = next(widened_copies(result, 2), result.model)  # its terms are counters, and so are no counts
-    return is_worth_widening(model, cost_of(result)) or any(name == UNMET_THRESHOLD for name, _ in variety_in(result))
+    return is_worth_widening(model, result)
 
 
 def _stride(found: Run) -> int:

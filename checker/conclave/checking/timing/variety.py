@@ -4,7 +4,7 @@ A wider bound always adds states. It adds behavior only if their variety grows, 
 """
 
 from collections.abc import Iterator
-from itertools import chain
+from itertools import chain, product
 from math import prod
 from typing import NamedTuple
 
@@ -15,7 +15,7 @@ from conclave.checking.timing.own_steps import entry_type
 from conclave.checking.timing.situations import ReachedStates, View, Words, values_of
 from conclave.language.data.counters import counters_in
 from conclave.language.data.lifted_bounds import ceilings_of, slot_name
-from conclave.language.data.types import BoolType, IntType, MapType, OptionalType, RecordType, Type
+from conclave.language.data.types import BoolType, CounterType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.election import has_leaders
 from conclave.language.model import Model
@@ -36,7 +36,9 @@ _GROWTH = 4
 """A wider search may have so many times the states of the user's question."""
 _ROLE_AND_FLAG = 8
 """A node that can store more values may count with them."""
-UNMET_THRESHOLD = "an unmet threshold"
+_UNMET_THRESHOLD = "an unmet threshold"
+_PHASE = "a role with a flag"
+_LAST_PHASE = "a phase of the highest term alone"
 
 
 class StoredLeaf(NamedTuple):
@@ -48,9 +50,12 @@ class StoredLeaf(NamedTuple):
     type: Type
 
 
-def is_worth_widening(model: Model, states: int) -> bool:
-    """Twice the bound has many times the states, so a large model must be able to count, or have a limit on time."""
-    if states <= FEW_STATES or timing_of(model).leader_within is not None:
+def is_worth_widening(model: Model, found: Run) -> bool:
+    """Twice the bound has many times the states, so a large search needs a reason. ``model`` is its wider copy."""
+    if cost_of(found) <= FEW_STATES or timing_of(model).leader_within is not None:
+        return True
+    seen = {name for name, _ in variety_in(found)}
+    if not seen or seen & {_UNMET_THRESHOLD, _LAST_PHASE}:
         return True
     leaves = [*leaves_of(model)]
     if len(leaves) > 2 or any(model.variables[leaf.variable].width > len(parties(model)) for leaf in leaves):
@@ -84,7 +89,10 @@ def variety_of(reached: ReachedStates) -> Variety:
     cells = {leaf: _cells_of(system, leaf) for leaf in leaves_of(model) if (leaf.variable, leaf.place) not in ceilings}
     faults = _cells_by_variable(system, [name for name in model.variables if _is_given(model, name)])
     roles = _cells_by_variable(system, _leadership(system))
-    view = View(reached, [*chain(*cells.values(), *faults, *roles)])
+    own_names = [name for name in model.declared_variables if _is_own(model, name)]
+    numbers = [name for name in own_names if isinstance(entry_type(model, name), CounterType | IntType)]
+    terms = [*chain(*_cells_by_variable(system, numbers))]
+    view = View(reached, [*chain(*cells.values(), *faults, *roles, terms)])
     states = view.distinct(np.concatenate([*map(view.distinct, reached.blocks())]))
 
     def rows(own: list[int]) -> Words:
@@ -100,8 +108,27 @@ def variety_of(reached: ReachedStates) -> Variety:
         for row in [rows(own).sum(axis=0)] if is_flag else rows(own):
             combinations = np.unique(np.array([row, *affected], np.int64), axis=1)
             seen |= {(leaf.variable, (leaf.place, *one)) for one in combinations.T.tolist()}
-    seen |= {(UNMET_THRESHOLD, (gap,)) for gap in system.unmet_thresholds}  # these are new while they shrink
+    seen |= {(_UNMET_THRESHOLD, (gap,)) for gap in system.unmet_thresholds}  # these are new while they shrink
+    small = [rows(own) for leaf, own in cells.items() if own and not isinstance(leaf.type, IntType)]
+    if len(small) in (1, 2):
+        seen.update(_phases(small, rows(terms).max(axis=0, initial=0)))
     return frozenset(seen)
+
+
+def _phases(role_and_flag: list[Words], highest_term: Words) -> Iterator[tuple[str, tuple[int, ...]]]:
+    """The states below the highest term stand for a narrower search, which costs nothing."""
+    first = role_and_flag[0]
+    second = role_and_flag[-1]
+    of_nodes = zip(first, second, strict=True) if len(first) == len(second) else product(first, second)
+    is_below = highest_term < highest_term.max()
+    phases = set[tuple[int, ...]]()
+    earlier = set[tuple[int, ...]]()
+    for pair in map(np.array, of_nodes):
+        phases.update(map(tuple, np.unique(pair, axis=1).T.tolist()))
+        earlier.update(map(tuple, np.unique(pair[:, is_below], axis=1).T.tolist()))
+    yield from ((_PHASE, phase) for phase in phases)
+    if phases != earlier:
+        yield _LAST_PHASE, ()
 
 
 def _leadership(system: TransitionSystem) -> list[str]:
@@ -125,10 +152,14 @@ def _cells_of(system: TransitionSystem, leaf: StoredLeaf) -> list[int]:
 def leaves_of(model: Model) -> Iterator[StoredLeaf]:
     """Yield what the algorithm stores, other than counters and names of nodes."""
     for name in model.declared_variables:
-        is_own = name in model.variables and name not in model.networks and not _is_given(model, name)
-        if is_own and not holds_nodes(model, name):
+        if _is_own(model, name):
             parts = enumerate(_parts(name, entry_type(model, name)))
             yield from (StoredLeaf(name, place, slot, typ) for place, (slot, typ) in parts if not counters_in(typ))
+
+
+def _is_own(model: Model, variable: str) -> bool:
+    is_stored = variable in model.variables and variable not in model.networks
+    return is_stored and not _is_given(model, variable) and not holds_nodes(model, variable)
 
 
 def _is_given(model: Model, variable: str) -> bool:

@@ -283,17 +283,14 @@ def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
 
 def _variety(exploration: Exploration, result: Run) -> Variety | None:
     model = exploration.model
-    is_wider = is_widened(model)
-    is_at_horizon = is_wider or bool(result.verdicts[0].horizon)
+    is_at_horizon = is_widened(model) or bool(result.verdicts[0].horizon)
     is_cut_short = result.lacked_resources or result.interrupted
     if not is_at_horizon or is_cut_short or exploration.persistent is not None or not timing_of(model).has_durations:
         return None
     from conclave.checking.timing.situations import ReachedStates
-    from conclave.checking.timing.variety import is_worth_widening, variety_of
+    from conclave.checking.timing.variety import variety_of
 
-    is_needed = is_wider or is_worth_widening(model, exploration.search.states)
-    is_needed |= bool(exploration.system.unmet_thresholds)
-    return variety_of(ReachedStates.of(exploration)) if is_needed else None
+    return variety_of(ReachedStates.of(exploration))
 
 
 def _noting_limits(
