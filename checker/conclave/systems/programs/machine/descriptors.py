@@ -7,6 +7,7 @@ import operator
 import os
 import posixpath
 import sys
+from contextlib import suppress
 from dataclasses import dataclass
 from types import FrameType
 from typing import Any
@@ -97,10 +98,10 @@ def usable(descriptor: Any) -> OpenFile:
 
 
 def as_bytes(buffer: Any) -> bytes:
-    try:
+    with suppress(TypeError):
         return bytes(memoryview(buffer))
-    except TypeError:
-        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
+    # The first exception must not be its context, or its frames would keep the caller's socket open.
+    raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'")
 
 
 def as_path(path: Any) -> Any:
