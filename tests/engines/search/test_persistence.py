@@ -9,10 +9,13 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
+from conclave.checking.questions import has_default_stall
 from conclave.checking.run_engine import run_engine
+from conclave.checking.timing.urgency import has_clock
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.requests.request import Request
@@ -36,8 +39,13 @@ def small() -> list[Configuration]:
 
 
 def from_disk(model: Model, directory: Path, *properties: str) -> Run:
-    """The model checked from disk."""
-    run = run_engine(Request(model, "model", properties, TINY, options={"disk": directory}))
+    """The model checked from disk. Stalls and bounds that stop time are tested in memory only, so both are accepted."""
+    if has_default_stall(model):
+        timing = timing_of(model)
+        model = type(model)(**{**model.parameters, "longest_stall": timing.longest_stall * timing.resolution})
+    run = run_engine(
+        Request(model, "model", properties, TINY, options={"disk": directory}, is_bounded=has_clock(model))
+    )
     assert all("from disk" in verdict.scope for verdict in run.verdicts)
     return run
 
@@ -45,7 +53,7 @@ def from_disk(model: Model, directory: Path, *properties: str) -> Run:
 @pytest.mark.parametrize("one", some(small(), 8), ids=lambda one: re.sub(r"\W+", "_", f"{one.suite.stem} {one.name}"))
 def test_suites(one: Configuration, tmp_path: Path) -> None:
     kind = find_model(one.model)
-    run = from_disk(kind(**parameters_from_table(kind, one.parameters)), tmp_path)
+    run = from_disk(kind(**parameters_from_table(kind, one.parameters)), tmp_path, *one.only)
     assert run.figures is not None
     for what, size in one.sizes.items():
         assert getattr(run.figures, what) == size
@@ -57,7 +65,7 @@ def test_suites(one: Configuration, tmp_path: Path) -> None:
         assert verdict.outcome is one.expected(verdict.property)
         if verdict.property in one.counterexamples:
             assert verdict.trace is not None
-            assert len(verdict.trace) == one.counterexamples[verdict.property]
+            assert verdict.trace.depth == one.counterexamples[verdict.property]
     assert not any(tmp_path.iterdir())
 
 
