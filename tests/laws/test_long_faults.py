@@ -121,6 +121,13 @@ def test_no_spread_hides_a_count_that_needs_a_longer_stall(spread: int) -> None:
     require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
 
 
+@pytest.mark.parametrize("spread", some([7, 4], 1))
+def test_an_idle_timer_hides_no_count_that_needs_a_longer_stall(spread: int) -> None:
+    idle = "\n    @timeout(i=N, after=(100, 400))\n    def poll(self, i):\n        pass\n"
+    question = Question(case("token_leaky").source + idle).given(s=spread).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
 @pytest.mark.parametrize("attempts", some(range(60, 100, 10), 1))
 def test_a_count_in_a_range_is_not_taken_for_a_term(attempts: int) -> None:
     source = RETRIES.format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["range"])

@@ -15,7 +15,7 @@ from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
-from conclave.checking.timing.variety import cost_of, variety_in
+from conclave.checking.timing.variety import variety_in
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -88,10 +88,9 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
 
 
 def _with_room(check: Check, names: list[str], found: Run) -> Run:
-    """Twice the stall may need twice the bound. A large model whose ✓ names the horizon is widened only later."""
+    """Twice the stall may need twice the bound."""
     is_at_horizon = found.holds and any(verdict.horizon for verdict in found.verdicts)
-    is_named = any(proof.horizon for proof in check.proofs)
-    if not is_at_horizon or check.request.is_bounded or (is_named and cost_of(found) > FEW_STATES_FOR_STALLS):
+    if not is_at_horizon or check.request.is_bounded:
         return found
     from conclave.checking.further.wider_horizons import search_wider
 
