@@ -23,6 +23,8 @@ less, an engine that spends all the time on one property loses its proofs of the
 """
 FEW_STATES_FOR_STALLS = 100_000
 """Twice the stall has about five times the states, so a larger search is repeated only if something counts."""
+FEW_SITUATIONS = 150
+"""A model with so few states apart from times and messages counts as small, whatever its timers and its tick."""
 SAMPLED_RUNS = 2_000
 """These take about as long as compiling a model with three nodes, so fewer would save little."""
 

@@ -8,14 +8,14 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
+from conclave.checking.asking.follow_up import FEW_SITUATIONS, FEW_STATES_FOR_STALLS
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
-from conclave.checking.timing.variety import variety_in
+from conclave.checking.timing.variety import has_grown, variety_in
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -56,9 +56,9 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
     earlier = StallTest()
     is_counting = test.extremes > 0
     for _ in range(_MAX_DOUBLINGS):
-        if not is_counting and not (test.situations > earlier.situations and _is_small(check, found)):
+        if not is_counting and not (test.situations > earlier.situations and _is_small(check, found, test)):
             return []
-        known = variety_in(found)
+        shorter = found
         timing = timing_of(found.model)
         doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
         is_worth_waiting = is_counting and not check.result.violated
@@ -81,7 +81,9 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
             is_open = found.interrupted or found.lacked_resources or is_counting
             return _untested(check, names, found) if is_open else []
         # At a horizon, the extremes include counters, which may take fewer values while a count takes more.
-        is_counting = further.extremes > test.extremes or bool(known and variety_in(found) - known)
+        is_counting = further.extremes > test.extremes or (
+            bool(variety_in(shorter).contents) and has_grown(shorter, found)
+        )
         earlier = test
         test = further
     return _untested(check, names, found) if is_counting else []
@@ -95,7 +97,7 @@ def _with_room(check: Check, names: list[str], found: Run) -> Run:
     from conclave.checking.further.wider_horizons import search_wider
 
     wider = search_wider(check, found, names, 2)
-    if wider is None or (wider.holds and variety_in(wider) <= variety_in(found)):
+    if wider is None or (wider.holds and not has_grown(found, wider)):
         return found
     return wider
 
@@ -104,11 +106,11 @@ def _restart(model: Model, *searches: Run) -> Restart:
     return Restart(model, [Answer(verdict, Carries.RUNS) for found in searches for verdict in found.verdicts])
 
 
-def _is_small(check: Check, found: Run) -> bool:
+def _is_small(check: Check, found: Run, test: StallTest) -> bool:
     """A search that skips messages has been long, however few states it counts."""
     is_few = found.figures is not None and found.figures.states <= FEW_STATES_FOR_STALLS
     budget = check.request.budget
-    return is_few and not budget.drops_messages and not budget.has_many_zones
+    return test.situations <= FEW_SITUATIONS or (is_few and not budget.drops_messages and not budget.has_many_zones)
 
 
 def _untested(check: Check, names: list[str], found: Run) -> list[Evidence]:

@@ -21,6 +21,8 @@ from conclave.checking.further.stopped_time import urgent_cuts
 from conclave.checking.timing.variety import (
     FEW_STATES,
     cost_of,
+    has_grown,
+    is_small,
     is_worth_widening,
     limit_after,
     variety_in,
@@ -53,8 +55,11 @@ def wider_horizons(check: Check) -> Iterator[Evidence]:
         yield from if_cut_short(found)
         yield from _without_proof(check, found, [name for name in names if _is_lost(found, name)])
         names = [name for name in names if _is_open(found, name)]
-        growing = _growing(earlier, found, names)
-        is_cheap = cost_of(found) <= FEW_STATES and widening_of(found.model) < _AMPLE_WIDENING
+        if found.is_complete or earlier is result or not growing:  # an unfinished search cannot show that growth ends
+            growing = _growing(earlier, found, names)
+        else:
+            growing = names
+        is_cheap = is_small(found) and widening_of(found.model) < _AMPLE_WIDENING
         if asked.isdisjoint(names) or not (growing or is_cheap):
             return
         if not found.is_complete or widening_of(found.model) >= _MAX_WIDENING:
@@ -100,7 +105,8 @@ def _is_open(found: Run, name: str) -> bool:
 def _growing(earlier: Run, found: Run, names: list[str]) -> list[str]:
     """Return the properties that a still wider search may refute."""
     has_not_moved = bool(ceilings_of(found.model)) and cost_of(found) == cost_of(earlier)
-    if has_not_moved or variety_in(found) - variety_in(earlier) or any(verdict.outrun for verdict in found.verdicts):
+    falls_short = not found.is_complete and not variety_in(earlier).contents <= variety_in(found).contents
+    if has_not_moved or falls_short or has_grown(earlier, found) or any(verdict.outrun for verdict in found.verdicts):
         return names
     return [TIME_LIMIT] if TIME_LIMIT in names and found.is_complete and _outage(found) != _outage(earlier) else []
 

@@ -26,15 +26,18 @@ def own_steps(system: TransitionSystem) -> Iterator[Instance]:
             yield step
 
 
+def process_of(system: TransitionSystem, step: Instance) -> Plain:
+    actor = system.rules[step.rule].actor
+    return None if actor is None else step.arguments[actor].value
+
+
 def read_in_silence(system: TransitionSystem) -> dict[Plain, set[int]]:
     """Return for each process the cells on which its steps without a message depend. Steps of none count for all."""
     read = defaultdict[Plain, set[int]](set)
     for step in own_steps(system):
-        rule = system.rules[step.rule]
-        if rule.network is None:
-            process = None if rule.actor is None else step.arguments[rule.actor].value
+        if system.rules[step.rule].network is None:
             own = step.untimed or step
-            read[process] |= cells_in([own.guard, *own.own_updates.values()])
+            read[process_of(system, step)] |= cells_in([own.guard, *own.own_updates.values()])
     return {process: cells.union(read.get(None, ())) for process, cells in read.items()}
 
 

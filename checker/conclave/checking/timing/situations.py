@@ -17,12 +17,13 @@ from numpy.typing import NDArray
 from conclave.base.deadline import check_deadlines
 from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.knowledge.owners import holds_nodes
+from conclave.checking.timing.memories import memories
 from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps, read_in_silence, request_numbers
 from conclave.checking.timing.patience import Starts, patience_in
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.handover import level_blocks
 from conclave.language.data.sizes import size_overrides
-from conclave.language.data.types import BoolType, CounterType, EnumType, OptionalType, SetType, Type
+from conclave.language.data.types import CounterType, OptionalType, SetType, Type
 from conclave.language.model import Model, State
 from conclave.language.timeouts.clock import PATIENCE, SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
@@ -32,7 +33,7 @@ from conclave.semantics.native.layout import BitField, StateLayout
 from conclave.semantics.results.verdict import StallTest
 from conclave.semantics.transitions.system import TransitionSystem
 
-_FEW_SITUATIONS = 100
+_MAX_EXAMPLES = 100
 """Each takes some milliseconds. Three Raft nodes have thousands."""
 
 _TERM_SPREAD = 4
@@ -56,6 +57,11 @@ class ReachedStates(NamedTuple):
             exploration.system, exploration.native.layout, exploration.search.states, partial(_blocks, exploration)
         )
 
+    def columns(self, states: Words, cells: Sequence[int]) -> Words:
+        """Return a row for each state, with the values of ``cells``. A queue has several."""
+        values = [values_of(states, field) for cell in cells for field in self.layout.places[cell].fields]
+        return np.array(values, np.uint64).reshape(len(values), len(states)).T
+
 
 def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     system = reached.system
@@ -78,7 +84,7 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     if counts or reached.total <= FEW_STATES_FOR_STALLS:
         whole = View(reached, lasting | budget, stalls.intersection(system.variable_cells))
     else:  # the other cells would only cost time
-        whole = View(reached, faults.union(*reads.values(), *map(written.intersection, _possible_counts(system))))
+        whole = View(reached, faults.union(*reads.values(), written & _possible_counts(system)))
     states = whole.distinct(np.concatenate([*map(whole.distinct, reached.blocks())]))
 
     alone = {process: View(reached, read).examples(states) for process, read in reads.items()}
@@ -95,32 +101,33 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
 
 
 def _count_extremes(reached: ReachedStates, states: Words, written: set[int], faults: set[int]) -> int:
-    """Count the values that variables take only after faults, once for each combination of faults."""
+    """Count the contents that memories have only after faults, once for each combination of faults."""
     layout = reached.layout
     mask = np.array(layout.masks(faults), np.uint64)
     initial = next(reached.blocks())[0]
     is_faultless = (states & mask == initial & mask).all(axis=1)
-    suffered = np.unique(states & mask, axis=0, return_inverse=True)[1].ravel()
+    suffered = _number_rows(states & mask)
     count = 0
-    for cells in _possible_counts(layout.system):
-        fields = [field for cell in written.intersection(cells) for field in layout.places[cell].fields]
-        values = np.array([values_of(states, field) for field in fields]).reshape(len(fields), len(states))
-        for value in np.setdiff1d(values, values[:, is_faultless]):
-            count += np.unique(suffered[(values == value).any(axis=0)]).size
+    for alike in memories(layout.system, written & _possible_counts(layout.system)).values():
+        contents = _number_rows(np.concatenate([reached.columns(states, memory) for memory in alike]))
+        is_extreme = ~np.isin(contents, contents[np.tile(is_faultless, len(alike))])
+        count += len(np.unique(np.c_[contents, np.tile(suffered, len(alike))][is_extreme], axis=0))
     return count
 
 
-def _possible_counts(system: TransitionSystem) -> Iterator[Sequence[int]]:
-    """Yield the cells that may count far, grouped by their meaning. Nodes and terms are left out."""
-    model = system.model
+def _number_rows(rows: Words) -> NDArray[np.intp]:
+    return np.unique(rows, axis=0, return_inverse=True)[1].ravel()
+
+
+def _possible_counts(system: TransitionSystem) -> set[int]:
+    """Return the cells that may count far. Nodes and terms are left out."""
+    possible = set[int]()
     for name, (_, cells) in system.places.items():
-        width = len(entry_type(model, name).leaves)
-        held = _held_type(model, name)
+        held = _held_type(system.model, name)
         is_term = isinstance(held, CounterType) and held.spread <= _TERM_SPREAD
-        if isinstance(held, BoolType | EnumType) and len(cells) > len(parties(model)) ** 2:
-            yield from ([cell] for cell in cells)  # more than one for each link may be the digits of a count
-        elif not is_term and not holds_nodes(model, name):
-            yield from (cells[k::width] for k in range(width))
+        if not is_term and not holds_nodes(system.model, name):
+            possible.update(cells)
+    return possible
 
 
 def _held_type(model: Model, variable: str) -> Type:
@@ -158,7 +165,7 @@ class View:
 
     def examples(self, states: Words) -> list[State]:
         states = self.distinct(states)
-        if len(states) > _FEW_SITUATIONS:
+        if len(states) > _MAX_EXAMPLES:
             columns = [values_of(states, field) for field in self._fields]
             columns += [np.sign(values_of(states, flag)) for flag in self._flags]
             states = states[_covering_pairs(columns)]

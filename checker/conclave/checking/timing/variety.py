@@ -3,16 +3,18 @@
 A wider bound always adds states. It adds behavior only if their variety grows, as when a node counts its attempts.
 """
 
-from collections.abc import Iterator
-from itertools import chain, product
+from collections.abc import Iterable, Iterator
+from itertools import chain
 from math import prod
 from typing import NamedTuple
 
 import numpy as np
 
+from conclave.checking.asking.follow_up import FEW_SITUATIONS
 from conclave.checking.knowledge.owners import holds_nodes
+from conclave.checking.timing.memories import memories
 from conclave.checking.timing.own_steps import entry_type
-from conclave.checking.timing.situations import ReachedStates, View, Words, values_of
+from conclave.checking.timing.situations import ReachedStates, View, Words
 from conclave.language.data.counters import counters_in
 from conclave.language.data.lifted_bounds import ceilings_of, slot_name
 from conclave.language.data.types import BoolType, CounterType, IntType, MapType, OptionalType, RecordType, Type
@@ -36,9 +38,6 @@ _GROWTH = 4
 """A wider search may have so many times the states of the user's question."""
 _ROLE_AND_FLAG = 8
 """A node that can store more values may count with them."""
-_UNMET_THRESHOLD = "an unmet threshold"
-_PHASE = "a role with a flag"
-_LAST_PHASE = "a phase of the highest term alone"
 
 
 class StoredLeaf(NamedTuple):
@@ -52,16 +51,27 @@ class StoredLeaf(NamedTuple):
 
 def is_worth_widening(model: Model, found: Run) -> bool:
     """Twice the bound has many times the states, so a large search needs a reason. ``model`` is its wider copy."""
-    if cost_of(found) <= FEW_STATES or timing_of(model).leader_within is not None:
+    if is_small(found) or timing_of(model).leader_within is not None:
         return True
-    seen = {name for name, _ in variety_in(found)}
-    if not seen or seen & {_UNMET_THRESHOLD, _LAST_PHASE}:
+    variety = variety_in(found)
+    if not variety.contents or variety.gaps or variety.has_last_phase:
         return True
     leaves = [*leaves_of(model)]
     if len(leaves) > 2 or any(model.variables[leaf.variable].width > len(parties(model)) for leaf in leaves):
         return True
     has_number = any(isinstance(leaf.type, IntType) for leaf in leaves)
     return has_number or prod(leaf.type.size for leaf in leaves) > _ROLE_AND_FLAG
+
+
+def is_small(found: Run) -> bool:
+    return cost_of(found) <= FEW_STATES or 0 < variety_in(found).situations <= FEW_SITUATIONS
+
+
+def has_grown(earlier: Run, found: Run) -> bool:
+    """The gaps to thresholds are new while they shrink."""
+    old = variety_in(earlier)
+    new = variety_in(found)
+    return bool(new.contents - old.contents or new.gaps - old.gaps)
 
 
 def cost_of(found: Run) -> int:
@@ -92,43 +102,27 @@ def variety_of(reached: ReachedStates) -> Variety:
     own_names = [name for name in model.declared_variables if _is_own(model, name)]
     numbers = [name for name in own_names if isinstance(entry_type(model, name), CounterType | IntType)]
     terms = [*chain(*_cells_by_variable(system, numbers))]
-    view = View(reached, [*chain(*cells.values(), *faults, *roles, terms)])
+    nodes = _cells_by_variable(system, [name for name in model.variables if holds_nodes(model, name)])
+    view = View(reached, [*chain(*cells.values(), *faults, *roles, *nodes, terms)])
     states = view.distinct(np.concatenate([*map(view.distinct, reached.blocks())]))
 
-    def rows(own: list[int]) -> Words:
-        values = [values_of(states, field) for cell in own for field in reached.layout.places[cell].fields]
-        return np.array(values, np.uint64).reshape(len(values), len(states))
+    # A count may take all its values harmlessly, without a fault or in a leader. Which node, symmetry decides.
+    context = [*faults, *roles] if any(isinstance(leaf.type, IntType) for leaf in cells) else faults
+    affected = [np.count_nonzero(reached.columns(states, group), axis=1).astype(np.uint64) for group in context]
+    highest_term = reached.columns(states, terms).max(axis=1, initial=0)
+    is_below = highest_term < highest_term.max()  # these states stand for a narrower search, which costs nothing
 
-    seen = set[tuple[str, tuple[int, ...]]]()
-    for leaf, own in cells.items():
-        # A count may take all its values harmlessly, without a fault or in a leader. Which node, symmetry decides.
-        context = [*faults, *roles] if isinstance(leaf.type, IntType) else faults
-        affected = [np.count_nonzero(rows(group), axis=0) for group in context]
-        is_flag = isinstance(leaf.type, BoolType)  # flags count by how many are set
-        for row in [rows(own).sum(axis=0)] if is_flag else rows(own):
-            combinations = np.unique(np.array([row, *affected], np.int64), axis=1)
-            seen |= {(leaf.variable, (leaf.place, *one)) for one in combinations.T.tolist()}
-    seen |= {(_UNMET_THRESHOLD, (gap,)) for gap in system.unmet_thresholds}  # these are new while they shrink
-    small = [rows(own) for leaf, own in cells.items() if own and not isinstance(leaf.type, IntType)]
-    if len(small) in (1, 2):
-        seen.update(_phases(small, rows(terms).max(axis=0, initial=0)))
-    return frozenset(seen)
+    contents = set[tuple[tuple[str, ...], tuple[int, ...]]]()
+    has_last_phase = False
+    for names, alike in memories(system, {*chain(*cells.values())}).items():
+        tables = [reached.columns(states, memory) for memory in alike]
+        contents |= {(names, row) for row in _distinct(np.column_stack([table, *affected]) for table in tables)}
+        has_last_phase |= _distinct(tables) != _distinct(table[is_below] for table in tables)
+    return Variety(frozenset(contents), frozenset(system.unmet_thresholds), len(states), has_last_phase)
 
 
-def _phases(role_and_flag: list[Words], highest_term: Words) -> Iterator[tuple[str, tuple[int, ...]]]:
-    """The states below the highest term stand for a narrower search, which costs nothing."""
-    first = role_and_flag[0]
-    second = role_and_flag[-1]
-    of_nodes = zip(first, second, strict=True) if len(first) == len(second) else product(first, second)
-    is_below = highest_term < highest_term.max()
-    phases = set[tuple[int, ...]]()
-    earlier = set[tuple[int, ...]]()
-    for pair in map(np.array, of_nodes):
-        phases.update(map(tuple, np.unique(pair, axis=1).T.tolist()))
-        earlier.update(map(tuple, np.unique(pair[:, is_below], axis=1).T.tolist()))
-    yield from ((_PHASE, phase) for phase in phases)
-    if phases != earlier:
-        yield _LAST_PHASE, ()
+def _distinct(tables: Iterable[Words]) -> set[tuple[int, ...]]:
+    return {tuple(row) for table in tables for row in np.unique(table, axis=0).tolist()}
 
 
 def _leadership(system: TransitionSystem) -> list[str]:

@@ -91,7 +91,7 @@ class StallTest(NamedTuple):
 
     missing: the time by which a count outlasts it.
     situations: how many states there are, apart from their times and messages.
-    extremes: how many values the variables take only after faults, plus the situations if a count is long.
+    extremes: how many contents the memories of processes have only after faults, plus the situations of a long count.
     """
 
     missing: int = 0
@@ -99,8 +99,19 @@ class StallTest(NamedTuple):
     extremes: int = 0
 
 
-Variety = frozenset[tuple[str, tuple[int, ...]]]
-"""The values that each variable takes in a search, under each set of faults. See ``checking/timing/variety.py``."""
+class Variety(NamedTuple):
+    """What the states of a search say about a wider bound. See ``checking/timing/variety.py``.
+
+    contents: the values that the variables of a process have together, under each set of faults.
+    gaps: how far the counters stay from the thresholds that they cannot reach.
+    situations: how many states there are, apart from their times and messages.
+    has_last_phase: whether some of the contents occur in the highest term alone.
+    """
+
+    contents: frozenset[tuple[tuple[str, ...], tuple[int, ...]]] = frozenset()
+    gaps: frozenset[int] = frozenset()
+    situations: int = 0
+    has_last_phase: bool = False
 
 
 @dataclass(frozen=True, repr=False)
