@@ -10,6 +10,7 @@ from conclave.base.deadline import Cause
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import (
     Assumed,
+    CutShort,
     Doubt,
     Evidence,
     if_cut_short,
@@ -20,9 +21,10 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.limits import Limit, describe_bounds
+from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
@@ -49,6 +51,17 @@ def stopped_time(check: Check) -> Iterator[Evidence]:
         if stop := _stop(request, proof, outrun[proof.property] or ()):
             yield Doubt([proof.property], stop)
     yield from (Assumed(proof.property, _short_delays(result.model, proof)) for proof in check.proofs)
+    yield from _opaque_bounds(check)
+
+
+def _opaque_bounds(check: Check) -> Iterator[Evidence]:
+    names = [proof.property for proof in check.proofs if any(one.kind is LimitKind.WITHIN for one in proof.limits)]
+    if check.request.is_bounded or check.request.selection.names.isdisjoint(names):
+        return
+    if stop := Checker.of(check.result.model).doubt_bounds(check.result, names, check.explore):
+        yield Doubt(names, stop)
+        if stop.cause is not Cause.HORIZON:
+            yield CutShort(stop.cause is Cause.INTERRUPT)
 
 
 def may_outrun_timers(request: Request, verdict: Verdict) -> bool:

@@ -8,10 +8,12 @@ from collections.abc import Callable, Sequence
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, Stop
 
 EngineCall = Callable[[Request, str], Run]
 """Runs the engine of this name, and enlarges open sizes until they suffice."""
+Explore = Callable[[Model, list[str], int], Run]
+"""Checks these properties in at most so many states."""
 
 
 class Checker(Facet):
@@ -21,6 +23,10 @@ class Checker(Facet):
         Raise ``UsageError`` if the engine does not apply to this subject.
         """
         return call(request, engine)
+
+    def doubt_bounds(self, result: Run, names: list[str], explore: Explore) -> Stop | None:
+        """Return why the named proofs cannot stand, if a bound that the compiler cannot see into stops time."""
+        return None
 
     def durations(self) -> dict[str, str]:
         """Measure the times that neither the states nor the declarations show."""

@@ -12,7 +12,8 @@ import sys
 import traceback
 import weakref
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from contextlib import AbstractContextManager, closing, nullcontext
+from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
+from contextvars import ContextVar
 from copy import deepcopy
 from dataclasses import dataclass, field
 from itertools import dropwhile
@@ -50,6 +51,21 @@ _EAGER_CHECK_STEPS = 100
 _EAGER_CHECK_SIZE = 2000
 """From this number of shared objects on, not even the first steps are checked one by one."""
 _MAX_TRACEBACK_FRAMES = 12
+
+View = tuple[int | None, int]
+"""The leader and the term of an actor."""
+
+_IGNORES_BOUNDS = ContextVar("ignores_bounds", default=False)
+
+
+@contextmanager
+def ignoring_bounds() -> Iterator[None]:
+    """A behavior that is created in this block takes steps whatever ``is_within`` says."""
+    token = _IGNORES_BOUNDS.set(True)
+    try:
+        yield
+    finally:
+        _IGNORES_BOUNDS.reset(token)
 
 
 class HiddenState(ModelMistake):
@@ -96,6 +112,7 @@ class MoveOutcome(NamedTuple):
     draws: the last entries of ``options``, which belong to random choices.
     lines: the executed lines that were not yet known to be reached.
     chosen: the texts of the chosen options.
+    cut_view: that of an actor that leaves its bound.
     """
 
     move: ActorMove | None
@@ -108,6 +125,7 @@ class MoveOutcome(NamedTuple):
     draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
     chosen: tuple[str, ...] = ()
+    cut_view: View | None = None
 
     @property
     def leaves_bound(self) -> bool:
@@ -145,6 +163,7 @@ class Behavior:
         self.config = config
         self.may_crash = may_crash
         self.last_tick = config.values["last_tick"]
+        self.ignores_bounds = _IGNORES_BOUNDS.get()
         self.no_message = InternedMessage(None)
 
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
@@ -328,12 +347,12 @@ class Behavior:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure = None
         lines: list[str] = []
-        is_within = True
+        cut_view = None
         try:
             if output is None or not self.tracer.is_complete:
-                is_within = call_sandboxed(self.monitor, self._take, process, move)
+                cut_view = call_sandboxed(self.monitor, self._take, process, move)
             else:
-                is_within = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
+                cut_view = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
@@ -355,8 +374,10 @@ class Behavior:
             shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
-        if failure is not None or not is_within:
-            return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen)
+        if failure is not None or cut_view is not None:
+            return MoveOutcome(
+                move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen, cut_view=cut_view
+            )
         sent = tuple([(target, self._intern_message(value, local.me)) for target, value in process.sent])
         ticks = tuple([(name, left) for name, left in process.ticks.items() if left or local.timers.get(name)])
         after = self._intern_state(process, local, move)
@@ -368,12 +389,12 @@ class Behavior:
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
         return election_view(process.actor)
 
-    def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
+    def _take(self, process: CheckedProcess, move: ActorMove) -> View | None:
         process.take(move, records_disk=self.may_crash[process.me])
-        return process.actor is None or self._observe(process)
+        return None if process.actor is None else self._observe(process)
 
-    def _observe(self, process: CheckedProcess) -> bool:
-        """Check what the properties read of a running actor, and return whether it is within its bound."""
+    def _observe(self, process: CheckedProcess) -> View | None:
+        """Check what the properties read of a running actor, and return that if it has left its bound."""
         actor = process.actor
         cls = self.config.classes[process.me]
         assert actor is not None
@@ -392,7 +413,7 @@ class Behavior:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
 
-        return truth_of(is_within, actor.is_within)
+        return None if self.ignores_bounds or truth_of(is_within, actor.is_within) else (leader, term)
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
