@@ -21,9 +21,11 @@ class Endpoint:
     """A socket. ``link`` is the key of its connection, and ``twin`` the other end of a pair within the process.
 
     queue: the datagrams that have arrived, or the connections to accept.
+    tried_from: where a connect that has not succeeded came from. Linux shows that port, but does not hold it.
     is_unconfirmed: a connect has not waited, so the next one reports its result.
     is_spoiled: it was shut down before it reported a failure, and never connects again.
     has_ended: nothing more arrives.
+    has_peer_ended: the peer has said so, and not just a shutdown of this end.
     is_orphan: the peer reads no more. It answers the next write with a reset.
     is_shut: this end writes no more.
     is_dead: the connection is over in both directions.
@@ -40,11 +42,13 @@ class Endpoint:
     twin: Endpoint | None = None
     queue: list[Any] = field(default_factory=list)
     data: bytes = b""
+    tried_from: Address | None = None
     is_listening: bool = False
     is_connecting: bool = False
     is_unconfirmed: bool = False
     is_spoiled: bool = False
     has_ended: bool = False
+    has_peer_ended: bool = False
     is_orphan: bool = False
     is_shut: bool = False
     is_dead: bool = False

@@ -221,6 +221,8 @@ class Network:
         endpoint.is_dead = False
         host = LOOPBACK if host == ANY_HOST else host
         self._try_to_connect(endpoint, host, port)
+        if endpoint.address is None:
+            endpoint.tried_from = self.ports.client_address(endpoint, host, 0)
         if endpoint.is_connecting:
             self.machine.spawn(partial(self._keep_connecting, endpoint, host, port), is_of_program=False)
 
@@ -251,6 +253,7 @@ class Network:
         number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
         endpoint.link = (peers[0], number, True)
         endpoint.remote = (host, port)
+        endpoint.tried_from = None
         endpoint.address = self.ports.client_address(endpoint, host, number)
         self.connections[endpoint.link] = endpoint
         self.notify(endpoint)
@@ -262,6 +265,7 @@ class Network:
             self._hang_up(endpoint.link, resets=False)
         address = endpoint.address if endpoint in self.ports.bound else None
         kept = {"address": address, "options": endpoint.options, "error": endpoint.error, "calls": endpoint.calls}
+        kept["tried_from"] = endpoint.tried_from or endpoint.address
         vars(endpoint).update(vars(Endpoint("tcp", endpoint.family)) | kept)
 
     def _status(self, peer: int, host: str, port: int) -> Status:
@@ -338,7 +342,7 @@ class Network:
             if endpoint.protocol == "tcp":
                 self._kill(endpoint.twin, errno.ECONNRESET if endpoint.data else 0)
         if endpoint.link is not None:
-            if not endpoint.link[2] and not resets and not endpoint.has_ended:
+            if not endpoint.link[2] and not resets and not endpoint.has_peer_ended:
                 self.linger(endpoint)
             self._hang_up(endpoint.link, resets)
 
@@ -373,9 +377,10 @@ class Network:
             endpoint = None
         if endpoint is not None:
             endpoint.data += segment.data
-            is_half_closed = segment.ends or (endpoint.has_ended and not endpoint.is_shut)
+            is_half_closed = segment.ends or (endpoint.has_peer_ended and not endpoint.is_shut)
             error = errno.EPIPE if is_half_closed and not endpoint.is_shut else errno.ECONNRESET
             endpoint.has_ended |= segment.ends
+            endpoint.has_peer_ended |= segment.ends
             endpoint.is_dead |= segment.ends and endpoint.is_shut
             self.notify(endpoint)
         if segment.closes and link in self.connections:
@@ -410,6 +415,7 @@ class Network:
         if endpoint is not None:
             endpoint.link = None
             endpoint.has_ended = True
+            endpoint.has_peer_ended = True
             endpoint.is_orphan = True
             self.notify(endpoint)
             if error or endpoint.is_shut:
@@ -418,6 +424,7 @@ class Network:
     def _kill(self, endpoint: Endpoint, error: int) -> None:
         endpoint.link = None
         endpoint.has_ended = True
+        endpoint.has_peer_ended = True
         endpoint.is_shut = True
         endpoint.is_dead = True
         self._fail(endpoint, error or endpoint.error)

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from conclave.systems.programs.machine.endpoints import Endpoint
-from conclave.systems.programs.machine.scheduler import current, of_process
+from conclave.systems.programs.machine.scheduler import current, is_alive, of_process
 from conclave.systems.programs.machine.timeouts import require_seconds
 from conclave.systems.programs.machine.volume import os_error
 
@@ -122,9 +122,7 @@ class Epoll:
     As in Linux, one that is reported goes to the end of ``_ready``, and leaves it only when a call finds it idle.
     """
 
-    def __init__(self, sizehint: int = -1, flags: int = 0) -> None:
-        if operator.index(sizehint) <= 0 and sizehint != -1:
-            raise ValueError("negative sizehint")
+    def __init__(self) -> None:
         self._watched: dict[int, tuple[Any, int]] = {}
         self._ready: list[int] = []
         # At its import, ``selectors`` tries this class outside of any process.
@@ -146,14 +144,7 @@ class Epoll:
             raise ValueError("I/O operation on closed epoll object")
         return self._descriptor
 
-    def __enter__(self) -> Epoll:
-        self.fileno()
-        return self
-
-    def __exit__(self, *details: object) -> None:
-        self.close()
-
-    def register(self, fd: Any, eventmask: int = _DEFAULT_MASK) -> None:
+    def register(self, fd: Any, eventmask: int) -> None:
         if self._is_watched(fd):
             raise os_error(errno.EEXIST)
         if not isinstance(_resource(fd), Endpoint | Epoll):
@@ -212,12 +203,6 @@ class Epoll:
         resource, mask = self._watched[descriptor]
         return events_of(resource) & mask
 
-    def poll(self, timeout: Any = None, maxevents: int = -1) -> list[tuple[int, int]]:
-        _require_number(timeout)
-        if maxevents < 1 and maxevents != -1:
-            raise ValueError(f"maxevents must be greater than 0, got {maxevents}")
-        return self.wait(None if timeout is None or timeout < 0 else timeout, maxevents)
-
     def wait(self, seconds: Any, limit: int = -1) -> list[tuple[int, int]]:
         self.fileno()
         if not self.is_readable():
@@ -237,6 +222,56 @@ class Epoll:
                     again.append(descriptor)
         self._ready += again
         return found
+
+
+class EpollHandle:
+    """``select.epoll``. The table of descriptors keeps an ``Epoll`` alive, so this closes it when it is dropped."""
+
+    def __init__(self, sizehint: int = -1, flags: int = 0) -> None:
+        if operator.index(sizehint) <= 0 and sizehint != -1:
+            raise ValueError("negative sizehint")
+        self._epoll = Epoll()
+
+    def __del__(self) -> None:
+        # A collection may come while another process runs.
+        epoll = vars(self).get("_epoll")
+        if epoll is not None and is_alive() and epoll in current().descriptors.values():
+            epoll.close()
+
+    def __enter__(self) -> EpollHandle:
+        self.fileno()
+        return self
+
+    def __exit__(self, *details: object) -> None:
+        self.close()
+
+    @property
+    def closed(self) -> bool:
+        return self._epoll.closed
+
+    def close(self) -> None:
+        self._epoll.close()
+
+    def fileno(self) -> int:
+        return self._epoll.fileno()
+
+    def register(self, fd: Any, eventmask: int = _DEFAULT_MASK) -> None:
+        self._epoll.register(fd, eventmask)
+
+    def modify(self, fd: Any, eventmask: int) -> None:
+        self._epoll.modify(fd, eventmask)
+
+    def unregister(self, fd: Any) -> None:
+        self._epoll.unregister(fd)
+
+    def poll(self, timeout: Any = None, maxevents: int = -1) -> list[tuple[int, int]]:
+        _require_number(timeout)
+        if maxevents < 1 and maxevents != -1:
+            raise ValueError(f"maxevents must be greater than 0, got {maxevents}")
+        return self.wait(None if timeout is None or timeout < 0 else timeout, maxevents)
+
+    def wait(self, seconds: Any, limit: int = -1) -> list[tuple[int, int]]:
+        return self._epoll.wait(seconds, limit)
 
 
 def _select_keys(selector: Any, timeout: Any = None) -> list[tuple[Any, int]]:
@@ -262,7 +297,7 @@ SELECT: dict[str, Any] = {
     "POLLNVAL": NVAL,
     "EPOLLET": EDGE,
     "EPOLLONESHOT": ONESHOT,
-    "epoll": Epoll,
+    "epoll": EpollHandle,
     "error": OSError,
     "poll": Poll,
     "select": _select,

@@ -185,7 +185,9 @@ class Socket:
         endpoint = self._endpoint
         if endpoint.twin is not None:
             return ""
-        host, port = endpoint.address or (ANY_HOST, 0)
+        host, port = endpoint.address or endpoint.tried_from or (ANY_HOST, 0)
+        if endpoint.address is None and not (endpoint.is_connecting or endpoint.is_unconfirmed):
+            host = ANY_HOST  # a connect that reports its failure forgets the host
         if endpoint.remote is not None:
             host = _network().ports.source_host(endpoint, endpoint.remote[0])
             if host == own_host(current()) and is_own_code(sys._getframe()):
@@ -296,9 +298,9 @@ class Socket:
 
         endpoint.is_unconfirmed = False
         ends = how != _socket.SHUT_RD and not endpoint.is_shut
-        if ends and endpoint.link is not None and not endpoint.link[2] and not endpoint.has_ended:
+        if ends and endpoint.link is not None and not endpoint.link[2] and not endpoint.has_peer_ended:
             network.linger(endpoint)
-        endpoint.is_dead |= ends and endpoint.has_ended and endpoint.link is not None
+        endpoint.is_dead |= ends and endpoint.has_peer_ended and endpoint.link is not None
         endpoint.has_ended |= how != _socket.SHUT_WR
         endpoint.is_shut |= ends
         if ends and endpoint.protocol == "tcp":
