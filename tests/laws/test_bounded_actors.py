@@ -111,7 +111,39 @@ class M(Program):
         return self.term <= self.bound
 """
 
+FOLLOWER = """
+from conclave import Actor, Param
+
+
+class M(Actor):
+    n = Param(3)
+    bound = Param(3)
+
+    def on_start(self):
+        self.missed = 0
+        self.pings = 0
+        self.leader = None if self.me else 0
+        self.set_timer("ping", 1)
+
+    def on_timeout(self, timer):
+        if self.leader is None:
+            {count_ping}
+            self.missed += 1
+            self.leader = self.me if self.missed == {count} else None
+            self.send(0, {stamp})
+            self.set_timer("ping", 1)
+
+    def on_message(self, sender, message):
+        self.missed = 0
+        if self.me == 0:
+            self.send(sender, message)
+
+    def is_within(self):
+        return self.pings <= self.bound
+"""
+
 KINDS = {
+    "numbered pings": (FOLLOWER.format(count_ping="self.pings += 1", stamp=0, count="{count}"), {"partitions": 1}),
     "numbered heartbeats": (STANDBY, {"partitions": 1}),
     "silent attempts": (CANDIDATE, {}),
     "refused attempts": (REFUSED, {}),
@@ -135,3 +167,25 @@ def test_a_narrow_bound_hides_no_second_leader(kind: str, seed: int) -> None:
 def test_a_bound_that_hides_nothing_leaves_the_proof(source: str) -> None:
     question = Question(source).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize("count", some([12, 9, 20], 1))
+def test_the_last_tick_lies_beyond_a_count_of_missed_answers(count: int) -> None:
+    source = FOLLOWER.format(count_ping="", stamp="self.now()", count=count)
+    question = Question(source).given(n=2, partitions=1).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+@pytest.mark.parametrize("count", some([20, 9, 14], 1))
+def test_a_full_link_hides_no_late_answer(count: int) -> None:
+    question = Question(FOLLOWER.format(count_ping="", stamp=0, count=count)).given(pauses=1).about("uniqueness")
+    assert answer(question.given(n=2, room=count + 1)).verdicts["uniqueness"] == VIOLATED
+    narrow = question.given(room=2)
+    require(answer(narrow).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", narrow)
+
+
+@pytest.mark.parametrize("count", some([300, 150, 1000], 1))
+def test_a_count_of_refusals_gets_no_proof_however_far_it_goes(count: int) -> None:
+    source = REFUSED.replace("refusals = 0", "refusals = {count}").replace("refusals += 1", "refusals -= 1")
+    question = Question(source.replace("== {count}", "== 0").format(count=count)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)

@@ -178,3 +178,46 @@ class M(Election):
 def test_a_large_model_that_counts_in_a_role_and_a_flag_gets_no_proof(spread: int) -> None:
     question = Question(PHASES.format(spread=spread)).about("termination")
     require(answer(question).verdicts["termination"] != HOLDS, "termination holds", question)
+
+
+WITHOUT_DURATIONS = """
+from conclave import Counter, Election, Map, Param, Party, Timer, rule, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    store = Party("store", crashes=1, restarts=1)
+    term = Map(N, Counter(spread=3))
+    tries = Map(N, int)
+    leads = Map(N, bool)
+    wait = {wait}
+
+    @{mark}
+    def campaign(self, i):
+        when(i == 1 and self.wait[i] == 0 and not self.leads[i] and self.tries[i] < {attempts})
+        self.wait[i] = {ticks}
+        self.term[i] += 1
+        self.tries[i] += 1
+        self.leads[i] = self.is_up(self.store)
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+    def can_elect(self):
+        return self.is_up(self.store)
+"""
+WAITS = {
+    "timer": {"wait": "Timer(N, most=2)", "ticks": 2, "mark": "rule(i=N, prompt=True)"},
+    "timeout": {"wait": "Map(N, int)", "ticks": 0, "mark": "timeout(i=N)"},
+    "both": {"wait": "Timer(N, most=2)", "ticks": 2, "mark": "timeout(i=N)"},
+}
+
+
+@pytest.mark.parametrize("seed", some(range(3), 1))
+@pytest.mark.parametrize("wait", WAITS)
+def test_the_last_attempt_counts_however_a_node_waits(wait: str, seed: int) -> None:
+    attempts = Random(f"{wait} {seed}").randint(30, 45)
+    question = Question(WITHOUT_DURATIONS.format(attempts=attempts, **WAITS[wait])).about("termination")
+    require(answer(question).verdicts["termination"] == VIOLATED, "termination is not violated", question)

@@ -26,7 +26,7 @@ from conclave.checking.further.shared_counterexamples import shared_counterexamp
 from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, has_default_stall, starves_as_given
-from conclave.checking.timing.urgency import has_clock
+from conclave.checking.timing.urgency import has_clock, waits_in_rules
 from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -63,12 +63,16 @@ def plan_of(check: Check) -> Iterator[Question]:
 
     if has_clock(request.model):
         from conclave.checking.further.stopped_time import stopped_time
-        from conclave.checking.further.tied_outages import tied_outages
 
         # Does a bound stop time before a timer has run out?
         yield Question("stopped time", stopped_time)
-        # Does it end a fault before the nodes have done all that they would?
-        yield Question("wider horizons", _wider_horizons)
+
+    # Does a bound end a fault before the nodes have done all that they would?
+    yield Question("wider horizons", _wider_horizons)
+
+    if has_clock(request.model):
+        from conclave.checking.further.tied_outages import tied_outages
+
         # Does the limit on the time without a leader hold in the outages with a tie, too?
         yield Question("outages with ties", tied_outages)
 
@@ -92,7 +96,7 @@ def plan_of(check: Check) -> Iterator[Question]:
 
 
 def _wider_horizons(check: Check) -> Iterator[Evidence]:
-    if timing_of(check.request.model).has_durations and any(proof.horizon for proof in check.proofs):
+    if waits_in_rules(check.request.model) and any(proof.horizon for proof in check.proofs):
         from conclave.checking.further.wider_horizons import wider_horizons
 
         yield from wider_horizons(check)

@@ -25,11 +25,14 @@ from conclave.checking.timing.variety import (
     is_small,
     is_worth_widening,
     limit_after,
+    stores_number,
     variety_in,
 )
 from conclave.language.data.lifted_bounds import ceilings_of, widening_of
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
@@ -44,9 +47,8 @@ _MIN_STATES = 4_000_000
 def wider_horizons(check: Check) -> Iterator[Evidence]:
     result = check.result
     asked = check.request.selection.names
-    proofs = (result.holding_with_counters.get(proof.property, proof) for proof in check.proofs)
-    names = [proof.property for proof in proofs if urgent_cuts(result.model, proof)]
-    if check.request.is_bounded or asked.isdisjoint(names) or not _may_hide_behavior(result):
+    names = [] if check.request.is_bounded else _in_question(check)
+    if asked.isdisjoint(names) or not _may_hide_behavior(result):
         return
 
     earlier = result
@@ -78,6 +80,20 @@ def search_wider(check: Check, earlier: Run, names: list[str], factor: int) -> R
         with suppress(ModelMistake):
             return check.explore(model, [*names, *with_figure], limit_after(check.result, _MIN_STATES))
     return None
+
+
+def _in_question(check: Check) -> list[str]:
+    """If time waits for no step that is cut off, only a count that still runs in the last term casts doubt."""
+    found = check.result
+    proofs = [found.holding_with_counters.get(proof.property, proof) for proof in check.proofs]
+    proofs = [proof for proof in proofs if proof.horizon and proof.extent.method is not Method.EVERY_N]
+    urgent = [proof.property for proof in proofs if urgent_cuts(found.model, proof)]
+    if urgent or not proofs or not stores_number(found.model):
+        return urgent
+
+    if not variety_in(found).situations:  # another engine has answered
+        found = check.explore(found.model, [NO_MODEL_ERROR.name], FEW_STATES)
+    return [proof.property for proof in proofs] if found.is_complete and variety_in(found).has_last_phase else []
 
 
 def _may_hide_behavior(result: Run) -> bool:

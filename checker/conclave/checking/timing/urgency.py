@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model, Rule
 from conclave.language.rules import Pace
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -13,6 +14,11 @@ from conclave.semantics.traces.trace_text import join_with_or
 
 def has_clock(model: Model) -> bool:
     return any(rule.timing is Pace.TICK and rule.is_fair for rule in model.rules)
+
+
+def waits_in_rules(model: Model) -> bool:
+    """Return whether the author has written a model with timers or timeouts of any kind."""
+    return Traits.of(model).has_editable_rules and (has_clock(model) or timing_of(model).has_timeouts)
 
 
 def prompt_rules(model: Model) -> list[Rule]:

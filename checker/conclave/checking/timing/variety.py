@@ -12,11 +12,12 @@ import numpy as np
 
 from conclave.checking.asking.follow_up import FEW_SITUATIONS
 from conclave.checking.knowledge.owners import holds_nodes
+from conclave.checking.lifted.number_flow import bounded_slots
 from conclave.checking.timing.memories import memories
 from conclave.checking.timing.own_steps import entry_type
 from conclave.checking.timing.situations import ReachedStates, View, Words
 from conclave.language.data.counters import counters_in
-from conclave.language.data.lifted_bounds import ceilings_of, slot_name
+from conclave.language.data.lifted_bounds import slot_name
 from conclave.language.data.types import BoolType, CounterType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.election import has_leaders
@@ -24,6 +25,7 @@ from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT
 from conclave.language.timeouts.clock import SLOW_LINKS_LEFT
 from conclave.language.timeouts.timing import timing_of
+from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.results.verdict import Run, Variety
 from conclave.semantics.transitions.expr import cells_in
@@ -95,8 +97,7 @@ def variety_in(found: Run) -> Variety:
 def variety_of(reached: ReachedStates) -> Variety:
     system = reached.system
     model = system.model
-    ceilings = ceilings_of(model)
-    cells = {leaf: _cells_of(system, leaf) for leaf in leaves_of(model) if (leaf.variable, leaf.place) not in ceilings}
+    cells = {leaf: _cells_of(system, leaf) for leaf in _free_leaves(model)}
     faults = _cells_by_variable(system, [name for name in model.variables if _is_given(model, name)])
     roles = _cells_by_variable(system, _leadership(system))
     own_names = [name for name in model.declared_variables if _is_own(model, name)]
@@ -144,16 +145,27 @@ def _cells_of(system: TransitionSystem, leaf: StoredLeaf) -> list[int]:
 
 
 def leaves_of(model: Model) -> Iterator[StoredLeaf]:
-    """Yield what the algorithm stores, other than counters and names of nodes."""
+    """Yield what the algorithm stores, other than counters, timers and names of nodes."""
     for name in model.declared_variables:
         if _is_own(model, name):
             parts = enumerate(_parts(name, entry_type(model, name)))
             yield from (StoredLeaf(name, place, slot, typ) for place, (slot, typ) in parts if not counters_in(typ))
 
 
+def stores_number(model: Model) -> bool:
+    return any(isinstance(leaf.type, IntType) for leaf in _free_leaves(model))
+
+
+def _free_leaves(model: Model) -> list[StoredLeaf]:
+    """The numbers that ``within`` bounds take new values with each wider bound."""
+    slots = bounded_slots(model)
+    return [leaf for leaf in leaves_of(model) if leaf.slot not in slots]
+
+
 def _is_own(model: Model, variable: str) -> bool:
     is_stored = variable in model.variables and variable not in model.networks
-    return is_stored and not _is_given(model, variable) and not holds_nodes(model, variable)
+    is_timer = any(timer.variable == variable for timer in bound_timers(model))
+    return is_stored and not is_timer and not _is_given(model, variable) and not holds_nodes(model, variable)
 
 
 def _is_given(model: Model, variable: str) -> bool:

@@ -28,7 +28,6 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
-from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.audit import HiddenStateAudit
@@ -36,7 +35,7 @@ from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
 from conclave.systems.actors.growth import growth_in, probe_growth, probe_rare_growth
-from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.predicates import always_none_error
 from conclave.systems.actors.replay import confirm
 from conclave.systems.actors.tables import TABLES
@@ -172,8 +171,7 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
         warn(model, warning)
 
     if engine == EXPLORER and result.is_complete:
-        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
-        result = replace(result, unreached=unreached_lines(behavior, has_faults))
+        result = replace(result, unreached=unreached_lines(behavior, has_faults(model)))
 
     for message in model._tables.numbering.messages:
         behavior.portability.check("send", [0, message.value])

@@ -13,12 +13,15 @@ from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     UNFINISHED,
+    Duration,
     last_tick_for,
+    longest_of,
     too_early,
     withhold,
     withholding_partial_results,
 )
-from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.model import ActorSystem, has_faults
+from conclave.systems.actors.silence import effects_in_silence, known_effects
 
 _LONG_RUNS = {"runs": 4, "steps": 400}
 
@@ -31,7 +34,7 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
     while any(map(ends_at_last_tick, result.verdicts)):
         model = result.model
         assert isinstance(model, ActorSystem)
-        ticks, position = longest_duration(model._tables.behavior)
+        ticks, position = _longest_wait(model)
         needed = last_tick_for(ticks)
         if needed <= model.last_tick:
             return _with_long_runs(request, result, check)
@@ -44,6 +47,18 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
             return withhold(replace(result, interrupted=further.interrupted), UNFINISHED)
         result = replace(further, parameters=result.parameters)
     return result
+
+
+def _longest_wait(model: ActorSystem) -> Duration:
+    """Six missed heartbeats are a duration, too. Without faults, the long runs reach the end of such a count."""
+    behavior = model._tables.behavior
+    longest = longest_duration(behavior)
+    if not has_faults(model):
+        return longest
+    known = known_effects(behavior)
+    waits = effects_in_silence(behavior, behavior.states.values())
+    counted = (ticks for effect, ticks in waits.items() if effect not in known or ticks > 2 * longest.length)
+    return longest_of(longest, *map(Duration, counted))
 
 
 def _ending_at(request: Request, last_tick: int) -> ActorSystem:

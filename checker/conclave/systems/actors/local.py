@@ -52,9 +52,6 @@ _EAGER_CHECK_SIZE = 2000
 """From this number of shared objects on, not even the first steps are checked one by one."""
 _MAX_TRACEBACK_FRAMES = 12
 
-View = tuple[int | None, int]
-"""The leader and the term of an actor."""
-
 _IGNORES_BOUNDS = ContextVar("ignores_bounds", default=False)
 
 
@@ -112,7 +109,7 @@ class MoveOutcome(NamedTuple):
     draws: the last entries of ``options``, which belong to random choices.
     lines: the executed lines that were not yet known to be reached.
     chosen: the texts of the chosen options.
-    cut_view: that of an actor that leaves its bound.
+    cut_term: the term of an actor that leaves its bound.
     """
 
     move: ActorMove | None
@@ -125,7 +122,7 @@ class MoveOutcome(NamedTuple):
     draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
     chosen: tuple[str, ...] = ()
-    cut_view: View | None = None
+    cut_term: int | None = None
 
     @property
     def leaves_bound(self) -> bool:
@@ -282,6 +279,11 @@ class Behavior:
             local.steps[event if outcomes.reads_environment else plain] = outcomes
         return outcomes
 
+    def outcomes(self) -> Iterator[tuple[LocalState, MoveOutcome]]:
+        """Yield each outcome found so far, with the state before it."""
+        for local in self.states.values():
+            yield from ((local, outcome) for step in local.steps.values() for outcome in step.outcomes)
+
     def _without_environment(self, event: ActorEvent) -> ActorEvent:
         return event._replace(unreachable=0, now=0)
 
@@ -347,12 +349,12 @@ class Behavior:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure = None
         lines: list[str] = []
-        cut_view = None
+        cut_term = None
         try:
             if output is None or not self.tracer.is_complete:
-                cut_view = call_sandboxed(self.monitor, self._take, process, move)
+                cut_term = call_sandboxed(self.monitor, self._take, process, move)
             else:
-                cut_view = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
+                cut_term = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
@@ -374,9 +376,9 @@ class Behavior:
             shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
-        if failure is not None or cut_view is not None:
+        if failure is not None or cut_term is not None:
             return MoveOutcome(
-                move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen, cut_view=cut_view
+                move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen, cut_term=cut_term
             )
         sent = tuple([(target, self._intern_message(value, local.me)) for target, value in process.sent])
         ticks = tuple([(name, left) for name, left in process.ticks.items() if left or local.timers.get(name)])
@@ -389,12 +391,12 @@ class Behavior:
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
         return election_view(process.actor)
 
-    def _take(self, process: CheckedProcess, move: ActorMove) -> View | None:
+    def _take(self, process: CheckedProcess, move: ActorMove) -> int | None:
         process.take(move, records_disk=self.may_crash[process.me])
         return None if process.actor is None else self._observe(process)
 
-    def _observe(self, process: CheckedProcess) -> View | None:
-        """Check what the properties read of a running actor, and return that if it has left its bound."""
+    def _observe(self, process: CheckedProcess) -> int | None:
+        """Check what the properties read of a running actor, and return its term if it has left its bound."""
         actor = process.actor
         cls = self.config.classes[process.me]
         assert actor is not None
@@ -413,7 +415,7 @@ class Behavior:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
 
-        return None if self.ignores_bounds or truth_of(is_within, actor.is_within) else (leader, term)
+        return None if self.ignores_bounds or truth_of(is_within, actor.is_within) else term
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""

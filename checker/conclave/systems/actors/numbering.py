@@ -34,8 +34,6 @@ MAX_STATES = 30_000
 """Beyond these limits, an actor's state space counts as infinite."""
 _BOUNDED_FACTOR = 30
 """Multiplies both limits for an actor that defines ``is_within``."""
-_UNBOUNDED_FACTOR = 4
-"""And for a look beyond that bound. Its time grows with the square of the depth."""
 _MAX_PAIRED_STATES = 100
 
 
@@ -299,9 +297,8 @@ class Numbering:
     def exceeds_limits(self, local: LocalState) -> bool:
         if self.deadline is not None:
             return self.deadline.remaining == 0
-        factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
-        if self.behavior.ignores_bounds:
-            factor = _UNBOUNDED_FACTOR
+        has_bound = overrides(self.behavior.config.classes[local.me], "is_within") and not self.behavior.ignores_bounds
+        factor = _BOUNDED_FACTOR if has_bound else 1
         max_depth = MAX_DEPTH * max(factor, self.behavior.scale)
         return local.depth > max_depth or self.numbers[local] > MAX_STATES * factor
 

@@ -1,29 +1,22 @@
 """Finds out whether a proof is due to ``is_within`` or ``room``. Time waits for a step even if a bound cuts it off.
 
 A bound on numbered heartbeats thus ends every partition early, and one on terms hides the tenth attempt of a candidate.
-The bound is opaque code, which cannot be widened. So the actors are tried without it, as far as that is cheap.
+The bound is opaque code, which cannot be widened. So only a bound on terms is trusted, and only after some tests.
 """
 
-from collections.abc import Hashable, Iterator
-from contextlib import closing
-from itertools import takewhile
+from collections import defaultdict
 
 from conclave.base.deadline import Cause
-from conclave.language.tables import ROW_LOCK
 from conclave.semantics.requests.checker import Explore
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.systems.actors.binding import origin_of
-from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
-from conclave.systems.actors.model import ActorSystem
-from conclave.systems.actors.process import ActorMove, EventKind
-from conclave.systems.actors.sandbox import capture_output
+from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
+from conclave.systems.actors.model import ActorSystem, has_faults
+from conclave.systems.actors.silence import effects_in_silence, known_effects
 
-_ROUNDS = 128
-_MIN_STATES = 5_000
-_GROWTH = 2
-"""The search without bounds may have so many times the states of the user's question."""
+_MAX_STATES = 5_000
+"""Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
 
 
 def doubt_bounds(result: Run, names: list[str], explore: Explore) -> Stop | None:
@@ -32,89 +25,84 @@ def doubt_bounds(result: Run, names: list[str], explore: Explore) -> Stop | None
     assert isinstance(model, ActorSystem)
     if not model._tables.shape.timed:
         return None
-    problem = _cut_heartbeat(model) or _cut_attempt(model._tables.behavior)
-    return _stop(problem) if problem else _search_without_bounds(result, names, explore)
+    behavior = model._tables.behavior
+    is_small = result.figures is not None and result.figures.states < _MAX_STATES
+
+    problem = _full_link(model, result)
+    if has_faults(model) or not is_small:  # otherwise runs hardly branch, and the search follows them far
+        problem = problem or _cut_within_term(behavior) or _cut_attempt(behavior)
+    problem = problem or _cut_count(behavior)
+    if problem:
+        return _stop(problem)
+    return _search_without_bounds(model, names, explore) if is_small else None
 
 
 def _stop(problem: str, cause: Cause = Cause.HORIZON) -> Stop:
     return Stop(cause, f"{problem}, or accept it with --bounded", Safeguard.STOPPED_TIME)
 
 
-def _cut_heartbeat(model: ActorSystem) -> str | None:
-    if describe_faults(model) == NO_FAULTS and not model.delays:
-        return None
-    behavior = model._tables.behavior
-    for local, outcome in _moves(behavior):
-        if local.leader is not None and outcome.cut_view == (local.leader, local.term):
+def _full_link(model: ActorSystem, result: Run) -> str | None:
+    """Without delays and pauses, a link is emptied before time passes."""
+    is_full = any(limit.is_on_link for verdict in result.verdicts for limit in verdict.limits)
+    if is_full and (model.delays or model.parameters["pauses"]):
+        return "time stops when a link has no room, which limits how late a message can be; leave out room="
+    return None
+
+
+def _cut_within_term(behavior: Behavior) -> str | None:
+    for local, outcome in behavior.outcomes():
+        if outcome.cut_term == local.term:
             name = behavior.config.names[local.me]
-            problem = f"time stops when is_within cuts off {name} within a term, which limits how long a fault can last"
-            return f"{problem}; let no number grow with each heartbeat"
+            problem = f"time stops when is_within cuts off {name} within a term, perhaps before a timer has run out"
+            return f"{problem}; bound only self.term, and let other numbers wrap around"
     return None
 
 
 def _cut_attempt(behavior: Behavior) -> str | None:
     if behavior.has_stopwatches:
         return None  # only the model can tell which timeouts of a program follow each other
-    known = {_effect(outcome) for _, outcome in _moves(behavior) if outcome.after is not None}
-    starts: dict[Hashable, tuple[LocalState, tuple[ActorMove, ...]]] = {}
-    for local, outcome in _moves(behavior):
-        if outcome.leaves_bound and outcome.move and (timeouts := _round(local, outcome.move)):
-            starts.setdefault((local.me, local.leader, timeouts), (local, timeouts))
+    states = [local for local, outcome in behavior.outcomes() if outcome.cut_term not in (None, local.term)]
+    if effects_in_silence(behavior, states).keys() <= known_effects(behavior):
+        return None
+    return "time stops when is_within cuts off a new term, but an actor does something new in a later one; widen it"
 
-    with ignoring_bounds():
-        unbounded = behavior.anew()
-    for local, timeouts in starts.values():
-        if _effects_in_silence(unbounded, local, timeouts) - known:
-            name = behavior.config.names[local.me]
-            problem = f"time stops when is_within cuts off {name}, which does something new after more timeouts"
-            return f"{problem}; widen the bound until that fits"
+
+def _cut_count(behavior: Behavior) -> str | None:
+    """Look for a number that is no copy of the term, and has its highest or lowest value in the last term alone."""
+    if all(outcome.cut_term in (None, local.term) for local, outcome in behavior.outcomes()):
+        return None
+    last_term = max(local.term for local in behavior.states.values())
+    if last_term < 2:
+        return None  # no earlier election shows what is usual
+
+    values = defaultdict[str, set[int]](set)
+    earlier = defaultdict[str, set[int]](set)
+    counts = set()
+    for local in behavior.states.values():
+        before = _numbers(behavior, local.parent or local)
+        for path, number in _numbers(behavior, local).items():
+            values[path].add(number)
+            if local.term < last_term:
+                earlier[path].add(number)
+            if number not in (local.term, before.get(path, number)):
+                counts.add(path)
+
+    for path in sorted(counts & earlier.keys()):
+        if not {min(values[path]), max(values[path])} <= earlier[path]:
+            problem = f"time stops when is_within cuts off a new term, while {path} still takes new values"
+            return f"{problem}; cap that number and widen the bound until it fits"
     return None
 
 
-def _round(local: LocalState, cut: ActorMove) -> tuple[ActorMove, ...]:
-    """Return a timeout that is cut off, and the others that have come since it last expired."""
-    if cut.event.kind is not EventKind.TIMEOUT:
-        return ()
-    timeouts = [move for move in local.history() if move.event.kind is EventKind.TIMEOUT and not move.cut]
-    since = [*takewhile(lambda move: move.event.payload != cut.event.payload, reversed(timeouts))]
-    # The options of a choice may change from round to round, but there is always a first.
-    return tuple(ActorMove(move.event) for move in (cut, *reversed(since)))
+def _numbers(behavior: Behavior, local: LocalState) -> dict[str, int]:
+    return {path: int(text) for path, text in behavior.parts(local).items() if text.removeprefix("-").isdecimal()}
 
 
-def _effects_in_silence(behavior: Behavior, local: LocalState, timeouts: tuple[ActorMove, ...]) -> set[Hashable]:
-    effects = set()
-    with ROW_LOCK, capture_output(), closing(behavior.replay(local)) as process:
-        for move in timeouts * _ROUNDS:
-            if move.event.payload in local.timers:
-                outcome = behavior.take(local, process, move)
-                effects.add(_effect(outcome))
-                if outcome.after is None:
-                    break
-                local = outcome.after
-    return effects
-
-
-def _effect(outcome: MoveOutcome) -> Hashable:
-    """Return what a step does, apart from the values that it stores and sends."""
-    after = outcome.after
-    if after is None or outcome.move is None or outcome.move.event.kind is not EventKind.TIMEOUT:
-        return outcome.failure is None
-    targets = frozenset(target for target, _ in outcome.sent)
-    return after.me, after.leader, frozenset(after.timers), outcome.ticks, targets
-
-
-def _moves(behavior: Behavior) -> Iterator[tuple[LocalState, MoveOutcome]]:
-    for local in behavior.states.values():
-        yield from ((local, outcome) for step in local.steps.values() for outcome in step.outcomes)
-
-
-def _search_without_bounds(result: Run, names: list[str], explore: Explore) -> Stop | None:
-    model = result.model
+def _search_without_bounds(model: ActorSystem, names: list[str], explore: Explore) -> Stop | None:
     given = {name: model.parameters[name] for name in model.__given__}
-    states = result.figures.states if result.figures else 0
     with ignoring_bounds():
         unbounded = origin_of(type(model)).root(**given | {"room": 0})
-        found = explore(unbounded, names, max(_MIN_STATES, _GROWTH * states))
+        found = explore(unbounded, names, _MAX_STATES)
 
     for verdict in found.verdicts:
         if verdict.outcome is Outcome.VIOLATED:

@@ -184,9 +184,7 @@ class ActorAdvisor(Advisor):
         return reasons
 
     def idle_remedy(self, usual: str) -> str:
-        states = self.model._tables.behavior.states.values()
-        outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
-        if any(outcome.leaves_bound for outcome in outcomes):
+        if any(outcome.leaves_bound for _, outcome in self.model._tables.behavior.outcomes()):
             return "is_within is false after the first step; it has to be true in the states that are to be explored"
         return self._idle_start_remedy()
 

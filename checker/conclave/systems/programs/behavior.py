@@ -27,7 +27,7 @@ from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import HANDLERS, Actor, overrides
 from conclave.systems.actors.formatting import format_state
 from conclave.systems.actors.frames import UnreadableState
-from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome, View
+from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import capture_output, without_collector
 from conclave.systems.actors.walks import random_walk
@@ -274,7 +274,7 @@ class ProgramBehavior(Behavior):
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
         return [format_option(options[k]) for k, options in process.chosen if options[k] is not Unshown]
 
-    def _observe(self, process: CheckedProcess) -> View | None:
+    def _observe(self, process: CheckedProcess) -> int | None:
         if not isinstance(process, ProgramProcess):
             return super()._observe(process)
         with process.entered():

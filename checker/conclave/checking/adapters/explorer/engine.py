@@ -21,6 +21,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
 from conclave.checking.questions import has_default_stall, uses_zones
+from conclave.checking.timing.urgency import has_clock, waits_in_rules
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
@@ -285,11 +286,13 @@ def _variety(exploration: Exploration, result: Run) -> Variety | None:
     model = exploration.model
     is_at_horizon = is_widened(model) or bool(result.verdicts[0].horizon)
     is_cut_short = result.lacked_resources or result.interrupted
-    if not is_at_horizon or is_cut_short or exploration.persistent is not None or not timing_of(model).has_durations:
+    if not is_at_horizon or is_cut_short or exploration.persistent is not None or not waits_in_rules(model):
         return None
     from conclave.checking.timing.situations import ReachedStates
-    from conclave.checking.timing.variety import variety_of
+    from conclave.checking.timing.variety import stores_number, variety_of
 
+    if not has_clock(model) and (not stores_number(model) or exploration.sample_search is None):
+        return None
     return variety_of(ReachedStates.of(exploration))
 
 
