@@ -189,3 +189,10 @@ def test_a_count_of_refusals_gets_no_proof_however_far_it_goes(count: int) -> No
     source = REFUSED.replace("refusals = 0", "refusals = {count}").replace("refusals += 1", "refusals -= 1")
     question = Question(source.replace("== {count}", "== 0").format(count=count)).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("habit", ['self.set_timer("campaign", 2**self.term)', "self.previous = self.term - 1"])
+def test_neither_a_backoff_nor_an_earlier_term_is_taken_for_a_count(habit: str) -> None:
+    source = CANDIDATE.format(count=-1).replace("\n    def is_within", f"        {habit}\n\n    def is_within")
+    question = Question(source).given(crashes=1).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

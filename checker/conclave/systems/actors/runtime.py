@@ -27,6 +27,9 @@ class Reply:
     body: Any
 
 
+MAX_TICKS = (1 << 30) - 1
+
+
 class WaitKind(Enum):
     """The operations that ``run`` can await. Each also names the timer that ends the wait."""
 
@@ -171,8 +174,10 @@ class Runtime(ABC):
     # Called by the methods of the same names in ``Actor``
 
     def set_timer(self, name: Hashable, ticks: int | None) -> None:
-        if ticks is not None and not (isinstance(ticks, int) and 0 <= ticks < 1 << 30):
-            raise ValueError(f"a timer takes a whole number of ticks, at least 0, not {ticks!r}")
+        if ticks is not None and not (isinstance(ticks, int) and 0 <= ticks <= MAX_TICKS):
+            raise ValueError(
+                f"a timer takes a whole number of ticks, at least 0 and at most {MAX_TICKS}, not {ticks!r}"
+            )
         self.start_timer(name, ticks)
 
     async def sleep(self, ticks: int | None) -> None:

@@ -1,15 +1,17 @@
 """Runs an actor that hears nothing, without any bound, to see whether it does something that a search has not met."""
 
 from collections.abc import Hashable, Iterable, Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 
-from conclave.base.errors import ModelMistake
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorEvent, ActorMove, Clock, EventKind
+from conclave.systems.actors.runtime import MAX_TICKS
 from conclave.systems.actors.sandbox import capture_output
 
 _TIMEOUTS = 400
+_LONGEST_BACKOFF = MAX_TICKS // 100
+"""Ends a backoff before it outgrows the longest timer that can be set."""
 
 
 def known_effects(behavior: Behavior) -> set[Hashable]:
@@ -33,8 +35,7 @@ def effects_in_silence(behavior: Behavior, states: Iterable[LocalState]) -> dict
 
 def _silent_steps(behavior: Behavior, local: LocalState) -> Iterator[tuple[Hashable, int]]:
     """Yield the effects of timeouts, with the ticks that have passed. All timers begin with their full length."""
-    # A backoff may outgrow the longest timer that can be set.
-    with ROW_LOCK, capture_output(), closing(behavior.new_process(local.me)) as process, suppress(ModelMistake):
+    with ROW_LOCK, capture_output(), closing(behavior.new_process(local.me)) as process:
         due: dict[Hashable, int] = {}
         start = 0
         suspected = 0
@@ -53,7 +54,7 @@ def _silent_steps(behavior: Behavior, local: LocalState) -> Iterator[tuple[Hasha
             event = ActorEvent(EventKind.TIMEOUT, timer, unreachable=suspected, now=start + ticks)
             outcome = behavior.take(local, process, ActorMove(event))
             yield from ((effect, ticks) for effect in _effects(local, outcome))
-            if outcome.after is None:
+            if outcome.after is None or any(left > _LONGEST_BACKOFF for _, left in outcome.ticks):
                 return
             local = outcome.after
             due |= {name: ticks + (left or 1) for name, left in ({timer: 0} | process.ticks).items()}

@@ -15,7 +15,7 @@ from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
 
-_MAX_STATES = 5_000
+_MAX_STATES = 2_000
 """Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
 
 
@@ -54,7 +54,7 @@ def _cut_within_term(behavior: Behavior) -> str | None:
         if outcome.cut_term == local.term:
             name = behavior.config.names[local.me]
             problem = f"time stops when is_within cuts off {name} within a term, perhaps before a timer has run out"
-            return f"{problem}; bound only self.term, and let other numbers wrap around"
+            return f"{problem}; if the bounded number is a term, call it self.term; if not, let it wrap around"
     return None
 
 
@@ -79,12 +79,13 @@ def _cut_count(behavior: Behavior) -> str | None:
     earlier = defaultdict[str, set[int]](set)
     counts = set()
     for local in behavior.states.values():
-        before = _numbers(behavior, local.parent or local)
+        parent = local.parent or local
+        before = _numbers(behavior, parent)
         for path, number in _numbers(behavior, local).items():
             values[path].add(number)
             if local.term < last_term:
                 earlier[path].add(number)
-            if number not in (local.term, before.get(path, number)):
+            if number not in (local.term, parent.term, before.get(path, number)):
                 counts.add(path)
 
     for path in sorted(counts & earlier.keys()):
