@@ -32,7 +32,8 @@ def stability(m: Election) -> Formula | LeftOut:
         return left_out("the model has no leader_of(i), which says whom a node follows")
 
     is_followed, _ = goals_of_recovery(m)
-    faults = [rule.name for rule in m.rules if rule.kind is RuleKind.FAULT]
+    # A tie of timeouts without a length stops as faults do, but excuses nothing.
+    faults = [rule.name for rule in m.rules if rule.kind is RuleKind.FAULT and not (rule.expiry and rule.expiry.is_tie)]
     fault = step(*faults) if faults else FALSE
     parts = []
     for i in m.Node:

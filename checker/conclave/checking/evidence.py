@@ -8,6 +8,7 @@ from conclave.language.model import Model
 from conclave.semantics.results.assumptions import Assumption
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
@@ -90,8 +91,10 @@ class CutShort(NamedTuple):
     is_interrupted: bool = False
 
 
-Evidence = Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | str
-"""A ``Limit`` applies to all verdicts, and a string is a note."""
+Evidence = (
+    Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | Failover | str
+)
+"""A ``Limit`` applies to all verdicts, a ``Failover`` replaces the known one, and a string is a note."""
 
 
 def if_cut_short(found: Run) -> Iterator[CutShort]:

@@ -1,0 +1,118 @@
+"""Leaving out ties leaves out nothing else: neither timers that just miss a tie, nor what a single tie does."""
+
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
+from tests.laws.relations import require
+from tests.random_cases import some
+
+pytestmark = pytest.mark.soundness
+
+PROBES = """
+from typing import Literal
+
+from conclave import Election, Map, Network, Optional, Param, Set, receive, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    slow_links = Param(0)
+    missed = Map(N, int)
+    stands = Map(N, bool)
+    votes = Map(N, Set(N))
+    leader = Map(N, Optional(N))
+    net = Network(N, carries=Literal["ask", "yes", "no", "won"])
+
+    @timeout(i=N, after=({shortest}, {longest}), random=True)
+    def probe(self, i):
+        when(self.leader[i] is None)
+        self.missed[i] = min(self.missed[i] + 1, {probes})
+        if self.missed[i] == {probes}:
+            self.stands[i] = True
+            self.votes[i].clear()
+            self.tell_others(i, "ask")
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if message == "ask":
+            self.net.send(i, sender, "no" if self.stands[i] else "yes")
+        elif message == "won":
+            self.leader[i] = sender
+        elif message == "no":
+            self.stands[i] = False
+            self.votes[i].clear()
+        elif self.stands[i]:
+            self.votes[i].add(sender)
+            if len(self.votes[i]) == self.n - 1:
+                self.leader[i] = i
+                self.tell_others(i, "won")
+
+    def tell_others(self, i, message):
+        for j in self.Node:
+            if j != i:
+                self.net.send(i, j, message)
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+
+APPOINTMENTS = """
+from conclave import Election, Map, Network, Optional, Party, receive, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    store = Party("store")
+    leader = Map(N, Optional(N))
+    net = Network(N, store, carries=N)
+
+    @timeout(i=N, {wait})
+    def stand(self, i):
+        when(self.leader[i] is None)
+        self.net.send(i, self.store, i)
+
+    @receive(net, at=store)
+    def appoint(self, store, sender, candidate):
+        for j in self.Node:
+            self.net.send(store, j, candidate)
+
+    @receive(net, at=N)
+    def learn(self, i, sender, leader):
+        self.leader[i] = leader
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+
+
+@pytest.mark.parametrize("seed", some(range(12), 1))
+def test_timers_may_miss_a_tie_by_less_than_a_tick(seed: int) -> None:
+    random = Random(seed)
+    tick = random.choice([10, 100, 1000])
+    longest = tick * random.randint(3, 4)
+    probes = random.randint(2, 3)
+    source = PROBES.format(shortest=tick, longest=longest, probes=probes)
+    question = Question(source).given(n=random.randint(2, 3))
+
+    outage = probes * longest  # each probe of each node takes almost its longest time
+    require(answer(question).figure == Figure(outage, excludes_ties=True), f"the figure is not {outage}", question)
+    for limit, right in (outage - tick // 2, VIOLATED), (outage, HOLDS):
+        asked = question.given(leader_within=limit).about("leader within")
+        require(answer(asked).verdicts["leader within"] == right, f"the verdict is not {right}", asked)
+
+
+@pytest.mark.parametrize("wait", some(["random=True", "random=False", "after=(150, 300), random=True"], 1))
+@pytest.mark.parametrize("nodes", some([2, 3], 1))
+def test_a_single_tie_does_not_excuse_deposing_a_leader(nodes: int, wait: str) -> None:
+    question = Question(APPOINTMENTS.format(wait=wait)).given(n=nodes).about("stability")
+    require(answer(question).verdicts["stability"] == VIOLATED, "stability is not violated", question)
