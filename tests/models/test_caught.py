@@ -117,10 +117,12 @@ def test_caught_in_every_way(catch: Catch, tmp_path: Path, monkeypatch: pytest.M
     assert sizes(on_disk) == sizes(alone)
     for verdict in on_disk.verdicts:
         assert "from disk" in verdict.scope
-        if verdict.property in ("termination", "recovery", "no dead end"):  # of runs
-            assert "what runs do is decided in memory only" in verdict.reason
-        else:
+        if verdict.property not in ("termination", "recovery", "no dead end"):
             assert found(on_disk)[verdict.property] == expected[verdict.property]
+        elif verdict.trace is None:
+            assert "what runs do is decided in memory only" in verdict.reason
+        else:  # a run that ends in a stuck state refutes these, too
+            assert verdict.outcome is alone.verdict(verdict.property).outcome is Outcome.VIOLATED
     monkeypatch.setattr(memory_search, "PARALLEL_FROM", 0)
     monkeypatch.setattr(memory_search, "MIN_QUEUE", 64)
     together = explored(catch, MEMORY, 2)

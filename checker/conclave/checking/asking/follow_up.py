@@ -27,6 +27,8 @@ FEW_SITUATIONS = 150
 """A model with so few states apart from times and messages counts as small, whatever its timers and its tick."""
 SAMPLED_RUNS = 2_000
 """These take about as long as compiling a model with three nodes, so fewer would save little."""
+_SAMPLE_MEMORY = 16 << 20
+"""A sample stores no states, and gets this much even if a search on disk has less."""
 
 
 def follow_up(request: Request, model: Model, names: Iterable[str], max_states: int | None = None) -> Request:
@@ -50,7 +52,8 @@ def as_search(request: Request) -> Request:
 
 
 def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:
-    return replace(request, deadline=with_grace(request.deadline), options={RUNS.name: runs})
+    memory = max(request.memory, _SAMPLE_MEMORY)
+    return replace(request, deadline=with_grace(request.deadline), memory=memory, options={RUNS.name: runs})
 
 
 def with_grace(deadline: Deadline) -> Deadline:

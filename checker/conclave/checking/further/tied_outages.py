@@ -2,7 +2,6 @@
 
 As an invariant, the property ignores an outage from its first tie on: ties may repeat, and no limit would hold. But if
 the time without a leader is bounded with ties, the limit is about that time, which only the state graph shows.
-If ties stay left out, ``near_ties.py`` corrects the time and the verdict for the length of a tick.
 """
 
 from collections.abc import Iterator
@@ -15,7 +14,7 @@ from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.outage import TIME_LIMIT, WITHOUT_TIES, Failover
+from conclave.semantics.results.outage import TIME_LIMIT, WITHOUT_TIES
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Stop
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
@@ -29,8 +28,6 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
     timing = timing_of(check.request.model)
     is_proved = any(proof.property == TIME_LIMIT for proof in check.proofs)
     if not is_proved or timing.leader_within is None or not timing.random_timeouts(model.rules):
-        if result.failover is not None and result.failover.excludes_ties and result.failover.is_exact:
-            yield from _near_ties(check, result.failover, has_limit=False)
         return
 
     figure = result.failover or (None if result.starvation is None else result.starvation.failover)
@@ -52,13 +49,6 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])
-        yield from _near_ties(check, figure, has_limit=True)
-
-
-def _near_ties(check: Check, figure: Failover, has_limit: bool) -> Iterator[Evidence]:
-    from conclave.checking.further.near_ties import near_ties
-
-    return near_ties(check, figure, has_limit)
 
 
 def _doubt(reason: str, cause: Cause | None = None) -> Doubt:
