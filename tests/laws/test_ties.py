@@ -116,3 +116,37 @@ def test_timers_may_miss_a_tie_by_less_than_a_tick(seed: int) -> None:
 def test_a_single_tie_does_not_excuse_deposing_a_leader(nodes: int, wait: str) -> None:
     question = Question(APPOINTMENTS.format(wait=wait)).given(n=nodes).about("stability")
     require(answer(question).verdicts["stability"] == VIOLATED, "stability is not violated", question)
+
+
+SLOW_DISK = """
+from conclave import Election, Map, Optional, Var, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    stands = Map(N, bool)
+    leader = Var(Optional(N))
+
+    @timeout(i=N, after=(150, 300), random=True)
+    def stand(self, i):
+        when(self.leader is None and not self.stands[i])
+        self.stands[i] = True
+
+    @timeout(i=N, after={disk})
+    def ask(self, i):
+        when(self.stands[i])
+        if not all(self.stands[j] for j in self.Node):
+            self.leader = i
+        for j in self.Node:
+            self.stands[j] = False
+
+    def is_leader(self, i):
+        return self.leader == i
+"""
+
+
+@pytest.mark.parametrize("disk", some([50, 1, 10, 25, 30, 49], 1))
+def test_three_timers_fit_into_one_tick_without_a_tie(disk: int) -> None:
+    question = Question(SLOW_DISK.format(disk=disk)).about("termination")
+    require(answer(question).verdicts["termination"] == VIOLATED, "termination is not violated", question)

@@ -5,7 +5,7 @@ A property gets a ✓ if all of these are true:
 1. An engine has a proof: of the model, or of a variant that has all its runs.
 2. The proof leaves out no runs but those beyond the model's own bounds (``semantics/results/covering.py``).
 3. No variant whose runs carry over has a counterexample. ``plan.py`` tries longer stalls, no bounds, wider
-   horizons, outages with ties, more early timeouts, and competing candidates.
+   horizons, outages with ties, near ties, more early timeouts, and competing candidates.
 4. No question has a doubt: that the proof is due to the horizon, that a bound stops time, that ties go on, that a
    timeout starves, or that time, memory or Ctrl-C has ended the check before the search for starvation was over and
    each variant of point 3 was at least sampled. With ``--disk``, a search for starvation that does not fit into

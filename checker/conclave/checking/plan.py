@@ -87,6 +87,8 @@ def plan_of(check: Check) -> Iterator[Question]:
         yield Question("starved timeouts", starved_timeouts)
         # On which timing do the remaining proofs rest?
         yield Question("timing", assumed_timing)
+        # Does what holds without ties also hold if timers miss a tie by less than a tick?
+        yield Question("near ties", _near_ties)
 
     if asks_about_rivals(request):
         from conclave.checking.further.rivals import competing_candidates, start_rivals
@@ -100,6 +102,14 @@ def _wider_horizons(check: Check) -> Iterator[Evidence]:
         from conclave.checking.further.wider_horizons import wider_horizons
 
         yield from wider_horizons(check)
+
+
+def _near_ties(check: Check) -> Iterator[Evidence]:
+    model = check.request.model
+    if timing_of(model).has_durations and any(rule.is_clocked_tie for rule in model.rules):
+        from conclave.checking.further.near_ties import near_ties
+
+        yield from near_ties(check)
 
 
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:

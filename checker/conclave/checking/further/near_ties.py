@@ -1,7 +1,7 @@
-"""Finds the outages in which timers miss a tie by less than a tick.
+"""Finds the runs in which timers miss a tie by less than a tick.
 
-Ticks keep two timers that do not tie a whole tick further apart than time does. So the longest outage without a tie is
-searched again with a much finer tick. Its least upper bound is a number of whole ticks, as all durations are.
+Ticks keep two timers that do not tie a whole tick further apart than time does. So what holds only without ties is
+checked again with a much finer tick.
 """
 
 from collections.abc import Iterator
@@ -15,10 +15,13 @@ from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up, with_sizes_of
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, if_cut_short
+from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import uses_zones
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop
@@ -26,40 +29,75 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 _PARTS_FOR_ZONES = 100
 _PARTS_FOR_TICKS = 4
-_MAX_STATES = 2_000_000
+_MANY_STATES = 100_000
 _MANY_ZONES = 20_000
+_MIN_STATES = 500_000
+"""The finer search may take this many, or four times as many as the first."""
 _APPROACHED = "outages come as close to this time as timers can come to a tie"
 
 
-def near_ties(check: Check, figure: Failover, has_limit: bool) -> Iterator[Evidence]:
-    """``figure`` leaves out ties. ``has_limit`` says that *leader within* rests on it."""
+def near_ties(check: Check) -> Iterator[Evidence]:
     result = check.result
     model = result.model
-    is_discrete = any(timer.variable in model.declared_variables for timer in bound_timers(model))
-    if figure.time is None or is_discrete:
-        return
-    has_many_zones = result.figures is not None and result.figures.has_zones and result.figures.states > _MANY_ZONES
-    if has_many_zones and not has_limit:  # their ticks are short, and a second search is long
+    if any(timer.variable in model.declared_variables for timer in bound_timers(model)):
+        return  # with a Timer, time is discrete
+    has_limit = bool(_assuming(check, AssumptionKind.UNTIED_OUTAGES))
+    names = _assuming(check, AssumptionKind.TIES_STOP)
+    if has_limit:
+        names += [TIME_LIMIT, NO_STARVED_TIMEOUT.name]
+    elif not names or not _is_quick(result):  # chance ends near ties, too, so liveness is not worth a long search
         return
 
-    names = [verdict.property for verdict in result.verdicts if verdict.failover is not None]
-    found = _search_finer(check, [TIME_LIMIT, NO_STARVED_TIMEOUT.name] if has_limit else names)
-    finer = None if found is None else found.failover
-    tick = timing_of(model).resolution
-    if finer is None or finer.time is None:
-        longest = None
-        yield replace(figure, is_exact=False)
-    elif (longest := ceil(exact(finer.time) / tick) * tick) > figure.time:
-        yield replace(finer, time=longest, explanation=_APPROACHED if longest > finer.time else "")
+    found = _search_finer(check, names)
+    verdicts = () if found is None else found.verdicts
+    coarse = known_figure(result)
+    if coarse is None and has_limit:  # another engine has answered
+        coarse = check.explore(model, [NO_STARVED_TIMEOUT.name]).failover
+    finer = None if found is None else _finer_figure(found, coarse, timing_of(model).resolution)
+    if coarse is not None and coarse.excludes_ties:
+        yield finer or replace(coarse, is_exact=False)
 
-    if has_limit and (longest is None or longest > exact(model.parameters[LEADER_WITHIN])):
-        yield from _without_proof(found)
+    if has_limit and not _keeps_limit(coarse, finer, exact(model.parameters[LEADER_WITHIN])):
+        cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
+        reason = "no violation in whole ticks, but an outage may last longer if timers miss a tie by less than a tick"
+        yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
+    yield from (Answer(verdict, Carries.RUNS) for verdict in verdicts if verdict.property in names)
     if found is not None and (has_limit or found.interrupted):
         yield from if_cut_short(found)
 
 
+def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
+    return [proof.property for proof in check.proofs if any(one.kind is kind for one in proof.assumptions)]
+
+
+def _is_quick(result: Run) -> bool:
+    """Zones do not decide liveness in runs that reach a ``within``."""
+    figures = result.figures
+    if figures is None or any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits):
+        return False
+    return figures.states <= (_MANY_ZONES if figures.has_zones else _MANY_STATES)
+
+
+def _finer_figure(found: Run, coarse: Failover | None, tick: float) -> Failover | None:
+    """The least upper bound of the time is a number of whole ticks, as all durations are."""
+    finer = found.failover
+    if finer is None or finer.time is None:
+        return None
+    if coarse is not None and coarse.time is not None and finer.time <= coarse.time:
+        return coarse
+    longest = ceil(exact(finer.time) / tick) * tick
+    # Each near tie loses one part of the tick. With few parts, these may add up to a whole one.
+    is_exact = finer.is_exact and found.figures is not None and found.figures.has_zones
+    return replace(finer, time=longest, is_exact=is_exact, explanation=_APPROACHED if longest > finer.time else "")
+
+
+def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) -> bool:
+    return finer is not None and finer.time is not None and finer.time <= limit and (finer.is_exact or finer is coarse)
+
+
 def _search_finer(check: Check, names: list[str]) -> Run | None:
     model = check.result.model
+    figures = check.result.figures
     by_zones = copy(check)
     by_zones.request = replace(check.request, prefers_zones=True)
     has_zones = uses_zones(follow_up(by_zones.request, model, names))
@@ -67,14 +105,6 @@ def _search_finer(check: Check, names: list[str]) -> Run | None:
     given = {name: model.parameters[name] for name in model.__given__}
     try:
         finer = with_sizes_of(model, type(model)(**given | {RESOLUTION: tick}))
-        return by_zones.explore(finer, names, _MAX_STATES)
+        return by_zones.explore(finer, names, max(_MIN_STATES, 4 * figures.states if figures else 0))
     except (ModelMistake, UsageError):  # its durations may have too many ticks
         return None
-
-
-def _without_proof(found: Run | None) -> Iterator[Evidence]:
-    verdicts = () if found is None else found.verdicts
-    cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
-    reason = "no violation in whole ticks, but an outage may last longer if timers miss a tie by less than a tick"
-    yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
-    yield from (Answer(verdict, Carries.RUNS) for verdict in verdicts if verdict.property == TIME_LIMIT)

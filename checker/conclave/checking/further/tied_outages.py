@@ -14,9 +14,9 @@ from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.outage import TIME_LIMIT, WITHOUT_TIES
+from conclave.semantics.results.outage import TIME_LIMIT, WITHOUT_TIES, Failover
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.verdict import Stop
+from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 _NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie during an outage")
@@ -30,7 +30,7 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
     if not is_proved or timing.leader_within is None or not timing.random_timeouts(model.rules):
         return
 
-    figure = result.failover or (None if result.starvation is None else result.starvation.failover)
+    figure = known_figure(result)
     if figure is None:
         found = check.explore(model, [NO_STARVED_TIMEOUT.name])
         yield from if_cut_short(found)
@@ -49,6 +49,10 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])
+
+
+def known_figure(result: Run) -> Failover | None:
+    return result.failover or (None if result.starvation is None else result.starvation.failover)
 
 
 def _doubt(reason: str, cause: Cause | None = None) -> Doubt:
