@@ -203,7 +203,8 @@ def test_the_nodes_reach_the_same_states(seed: int) -> None:
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_verdicts_and_failovers_are_the_same(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    plain, _, _ = case_of(seed)
+    sized, _, _ = case_of(seed)
+    plain = ExplorerEngine().check(request_for(sized.model))  # a whole check would also try a finer tick
     monkeypatch.setenv(LOW_THRESHOLDS, str(seed % 2))  # with symmetry, and without
     request = request_for(plain.model)
     system = reduced_system(compile_for_search(request, request.selection.states))
