@@ -52,7 +52,7 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
         (expressions.conditional, "condition, if_true, if_false)", "condition, if_true, if_true)"),
         (operators.negation, "z3.Not(condition) if", "condition if"),
         (operators.map_member, "term(function(value))", "term(list(type(value)).index(value))"),
-        (operators._divide, "a - N))", "a - N + 1))"),
+        (operators._divide, "return wrapped(a)", "return wrapped(a + 1)"),
         (operators.equal, "z3.Not(lhs.is_some)", "lhs.is_some"),
         (cardinality.translate_comparison, "N, tests.is_majority", "N, z3.BoolVal(False)"),
         (least._best, "choose(ctx, is_empty, default, best)", "best"),
