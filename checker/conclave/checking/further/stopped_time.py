@@ -58,7 +58,7 @@ def _opaque_bounds(check: Check) -> Iterator[Evidence]:
     names = [proof.property for proof in check.proofs if any(one.kind is LimitKind.WITHIN for one in proof.limits)]
     if check.request.is_bounded or check.request.selection.names.isdisjoint(names):
         return
-    if stop := Checker.of(check.result.model).doubt_bounds(check.result, names, check.explore):
+    if stop := Checker.of(check.result.model).doubt_bounds(check.request, check.result, names, check.explore):
         yield Doubt(names, stop)
         if stop.cause is not Cause.HORIZON:
             yield CutShort(stop.cause is Cause.INTERRUPT)

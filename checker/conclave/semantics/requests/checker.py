@@ -24,7 +24,7 @@ class Checker(Facet):
         """
         return call(request, engine)
 
-    def doubt_bounds(self, result: Run, names: list[str], explore: Explore) -> Stop | None:
+    def doubt_bounds(self, request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
         """Return why the named proofs cannot stand, if a bound that the compiler cannot see into stops time."""
         return None
 

@@ -6,7 +6,7 @@ The bound is opaque code, which cannot be widened. So only a bound on terms is t
 
 from collections import defaultdict
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, interruptible
 from conclave.semantics.requests.checker import Explore
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop
@@ -19,19 +19,20 @@ _MAX_STATES = 2_000
 """Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
 
 
-def doubt_bounds(result: Run, names: list[str], explore: Explore) -> Stop | None:
+def doubt_bounds(deadline: Deadline, result: Run, names: list[str], explore: Explore) -> Stop | None:
     """Return why the named proofs cannot stand."""
     model = result.model
     assert isinstance(model, ActorSystem)
     if not model._tables.shape.timed:
         return None
-    behavior = model._tables.behavior
     is_small = result.figures is not None and result.figures.states < _MAX_STATES
 
-    problem = _full_link(model, result)
-    if has_faults(model) or not is_small:  # otherwise runs hardly branch, and the search follows them far
-        problem = problem or _cut_within_term(behavior) or _cut_attempt(behavior)
-    problem = problem or _cut_count(behavior)
+    try:
+        with interruptible(deadline):
+            problem = _full_link(model, result) or _cut_step(model, is_small)
+    except GaveUp as ending:
+        cancel_alarm()
+        return _stop(f"{ending}, while testing a bound that stops time; give more with --seconds", ending.cause)
     if problem:
         return _stop(problem)
     return _search_without_bounds(model, names, explore) if is_small else None
@@ -39,6 +40,13 @@ def doubt_bounds(result: Run, names: list[str], explore: Explore) -> Stop | None
 
 def _stop(problem: str, cause: Cause = Cause.HORIZON) -> Stop:
     return Stop(cause, f"{problem}, or accept it with --bounded", Safeguard.STOPPED_TIME)
+
+
+def _cut_step(model: ActorSystem, is_small: bool) -> str | None:
+    behavior = model._tables.behavior
+    if is_small and not has_faults(model):  # runs hardly branch, so the search without bounds follows them far
+        return _cut_count(behavior)
+    return _cut_within_term(behavior) or _cut_attempt(behavior) or _cut_count(behavior)
 
 
 def _full_link(model: ActorSystem, result: Run) -> str | None:

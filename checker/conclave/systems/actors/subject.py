@@ -62,10 +62,10 @@ class ActorChecker(Checker):
         check = checking.ActorCheck(call, describe_assumptions).check
         return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
 
-    def doubt_bounds(self, result: Run, names: list[str], explore: Explore) -> Stop | None:
+    def doubt_bounds(self, request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
         from conclave.systems.actors.stopped_time import doubt_bounds
 
-        return doubt_bounds(result, names, explore)
+        return doubt_bounds(request.deadline, result, names, explore)
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)
