@@ -102,7 +102,7 @@ def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
         first = run_engine(Request(model, threads=1, is_single=True), "auto")
     assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))
     if seed == 0:
-        assert [entry.question for entry in log] == ["as given", "with counters"]
+        assert [entry.question for entry in log] == ["as given", "with counters", "near ties"]
         assert log[0].answer == "abandoned: the copy with counters answers"
         assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
 

@@ -6,6 +6,7 @@ import pytest
 
 from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
 from tests.laws.relations import require
+from tests.laws.timing import with_idle_timer
 from tests.random_cases import some
 
 pytestmark = pytest.mark.soundness
@@ -109,6 +110,12 @@ def test_timers_may_miss_a_tie_by_less_than_a_tick(seed: int) -> None:
     for limit, right in (outage - tick // 2, VIOLATED), (outage, HOLDS):
         asked = question.given(leader_within=limit).about("leader within")
         require(answer(asked).verdicts["leader within"] == right, f"the verdict is not {right}", asked)
+
+
+@pytest.mark.middle
+def test_an_idle_timer_does_not_shorten_the_outages_without_a_tie() -> None:
+    question = with_idle_timer(Question(PROBES.format(shortest=1000, longest=3000, probes=3)), 19_000)
+    require(answer(question).figure == Figure(9000, excludes_ties=True), "the figure is not 9000", question)
 
 
 @pytest.mark.parametrize("wait", some(["random=True", "random=False", "after=(150, 300), random=True"], 1))

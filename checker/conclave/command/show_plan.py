@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
 from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, STRICT, WIDENED
-from conclave.language.timeouts.expansion import LASTING_FAULTS
+from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
@@ -37,6 +37,6 @@ def _variant(entry: Entry, first: Entry) -> str:
     for name, value in entry.sizes.items():
         if name == COUNTED:
             parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS)):
+        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED)):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

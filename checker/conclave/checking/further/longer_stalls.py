@@ -81,9 +81,8 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
             is_open = found.interrupted or found.lacked_resources or is_counting
             return _untested(check, names, found) if is_open else []
         # At a horizon, the extremes include counters, which may take fewer values while a count takes more.
-        is_counting = further.extremes > test.extremes or (
-            bool(variety_in(shorter).contents) and has_grown(shorter, found)
-        )
+        is_at_horizon = variety_in(shorter).situations > 0
+        is_counting = further.extremes > test.extremes or (is_at_horizon and has_grown(shorter, found))
         earlier = test
         test = further
     return _untested(check, names, found) if is_counting else []

@@ -12,11 +12,13 @@ from math import ceil
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
-from conclave.checking.asking.follow_up import follow_up, with_sizes_of
+from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import uses_zones
+from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
@@ -45,7 +47,7 @@ def near_ties(check: Check) -> Iterator[Evidence]:
     names = _assuming(check, AssumptionKind.TIES_STOP)
     if has_limit:
         names += [TIME_LIMIT, NO_STARVED_TIMEOUT.name]
-    elif not names or not _is_quick(result):  # chance ends near ties, too, so liveness is not worth a long search
+    elif not names or not _is_worthwhile(result):
         return
 
     found = _search_finer(check, names)
@@ -70,12 +72,15 @@ def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
     return [proof.property for proof in check.proofs if any(one.kind is kind for one in proof.assumptions)]
 
 
-def _is_quick(result: Run) -> bool:
-    """Zones do not decide liveness in runs that reach a ``within``."""
+def _is_worthwhile(result: Run) -> bool:
+    """Chance ends near ties, too, so only an exact time in long ticks is worth a long search."""
     figures = result.figures
     if figures is None or any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits):
-        return False
-    return figures.states <= (_MANY_ZONES if figures.has_zones else _MANY_STATES)
+        return False  # zones do not decide liveness in runs that reach a ``within``
+    if figures.has_zones:
+        return figures.states <= _MANY_ZONES
+    time = result.failover
+    return figures.states <= _MANY_STATES or (time is not None and time.excludes_ties and time.is_exact)
 
 
 def _finer_figure(found: Run, coarse: Failover | None, tick: float) -> Failover | None:
@@ -104,7 +109,7 @@ def _search_finer(check: Check, names: list[str]) -> Run | None:
     tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
     given = {name: model.parameters[name] for name in model.__given__}
     try:
-        finer = with_sizes_of(model, type(model)(**given | {RESOLUTION: tick}))
+        finer = resized(type(model)(**given | {RESOLUTION: tick}), {**size_overrides(model), ONLY_UNTIED: 1})
         return by_zones.explore(finer, names, max(_MIN_STATES, 4 * figures.states if figures else 0))
     except (ModelMistake, UsageError):  # its durations may have too many ticks
         return None

@@ -36,6 +36,8 @@ _REPAIRS = {
 RESUMPTIONS = frozenset(("resume", "stop_hanging"))
 """Those that let a node go on."""
 
+ONLY_UNTIED = "only untied outages"
+"""Name of the size that marks a copy of which nobody asks whether ties can prolong an outage forever."""
 _ENDLESS_TIES = "endless ties"
 """Name of the size that marks a copy ``with_endless_ties``."""
 LASTING_FAULTS = "lasting faults"

@@ -18,7 +18,9 @@ from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
 from conclave.engines.zones.search import ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.space import Undecided
+from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
+from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.semantics.results.outage import Failover
 from conclave.semantics.traces.trace import Trace
 
@@ -64,6 +66,8 @@ class Outages:
         """Leave the ties out if an outage can repeat them, or they add whole rounds until a bound ends it."""
         zones = self._zones
         graph = zones.graph
+        if ONLY_UNTIED in size_overrides(self._model):
+            return self._search(self.untied), True
         if self._ties.any() and LoopQuery(self._goes_on, is_fair=False).find(zones, self.is_leaderless):
             return self._search(self.untied), True
 
