@@ -25,6 +25,7 @@ from conclave.checking.evidence import (
     CutShort,
     Doubt,
     Evidence,
+    Figure,
     Guarded,
     LookedBeyond,
     Unreached,
@@ -34,7 +35,6 @@ from conclave.checking.evidence import (
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.limits import Limit
-from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
@@ -101,8 +101,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
         case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
             scope = verdict.scope.replace(verdict.extent.horizon_suffix, "")
             return replace(verdict, is_proved_beyond=True, scope=scope)
-        case Failover() if verdict.failover is not None:
-            return replace(verdict, failover=evidence)
+        case Figure(failover) if verdict.failover is not None:
+            return replace(verdict, failover=failover)
         case Limit() if evidence not in verdict.limits:
             extent = replace(verdict.extent, limits=(*verdict.limits, evidence))
             return replace(verdict, extent=extent, scope=f"{verdict.scope}, {evidence.text}")

@@ -2,16 +2,18 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Flag, auto
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.language.model import Model
 from conclave.semantics.results.assumptions import Assumption
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.results.limits import Limit
-from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
+
+if TYPE_CHECKING:
+    from conclave.semantics.results.outage import Failover
 
 
 class Carries(Flag):
@@ -85,6 +87,12 @@ class Unreached(NamedTuple):
     lines: tuple[UnreachedLines, ...]
 
 
+class Figure(NamedTuple):
+    """Replaces the known time without a leader."""
+
+    failover: "Failover"
+
+
 class CutShort(NamedTuple):
     """A search has ended for lack of time or memory, or by Ctrl-C."""
 
@@ -92,9 +100,9 @@ class CutShort(NamedTuple):
 
 
 Evidence = (
-    Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | Failover | str
+    Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | Figure | str
 )
-"""A ``Limit`` applies to all verdicts, a ``Failover`` replaces the known one, and a string is a note."""
+"""A ``Limit`` applies to all verdicts, and a string is a note."""
 
 
 def if_cut_short(found: Run) -> Iterator[CutShort]:

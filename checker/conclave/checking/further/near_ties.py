@@ -14,7 +14,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, if_cut_short
+from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import uses_zones
 from conclave.language.data.sizes import resized, size_overrides
@@ -57,7 +57,7 @@ def near_ties(check: Check) -> Iterator[Evidence]:
         coarse = check.explore(model, [NO_STARVED_TIMEOUT.name]).failover
     finer = None if found is None else _finer_figure(found, coarse, timing_of(model).resolution)
     if coarse is not None and coarse.excludes_ties:
-        yield finer or replace(coarse, is_exact=False)
+        yield Figure(finer or replace(coarse, is_exact=False))
 
     if has_limit and not _keeps_limit(coarse, finer, exact(model.parameters[LEADER_WITHIN])):
         cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
