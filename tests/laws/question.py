@@ -69,6 +69,7 @@ class Answer:
     verdicts: dict[str, str]
     unfinished: frozenset[str]
     vacuous: frozenset[str]
+    beyond: frozenset[str]
     figure: Figure | None
     assumptions: tuple[str, ...]
     warnings: tuple[str, ...]
@@ -115,6 +116,7 @@ def answer(question: Question) -> Answer:
         verdicts={verdict.property: verdict.outcome.value for verdict in run.verdicts},
         unfinished=frozenset(verdict.property for verdict in run.verdicts if verdict.lacked_resources),
         vacuous=frozenset(verdict.property for verdict in run.verdicts if verdict.vacuous),
+        beyond=frozenset(name for name, verdict in run.violated.items() if verdict.beyond),
         figure=figure,
         assumptions=run.assumptions,
         warnings=tuple(warning.problem for warning in run.warnings),

@@ -5,7 +5,7 @@ from math import inf
 
 import pytest
 
-from tests.laws.question import HOLDS, VIOLATED, Question, answer
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
 
 
 def require(is_true: bool, problem: str, *questions: Question) -> None:
@@ -18,6 +18,8 @@ def assert_same_verdicts(first: Question, second: Question, properties: Collecti
     before = answer(first)
     after = answer(second)
     names = set(properties or before.verdicts | after.verdicts) - before.unfinished - after.unfinished
+    # A limit: the runs beyond a horizon are a random sample, which another variable shifts. Neither side may hold.
+    names -= before.beyond & after.having(UNKNOWN) | after.beyond & before.having(UNKNOWN)
     pairs = {name: (before.verdicts.get(name), after.verdicts.get(name)) for name in sorted(names)}
     changes = [f"{name}: {old} becomes {new}" for name, (old, new) in pairs.items() if old != new]
     require(not changes, "; ".join(changes), first, second)

@@ -109,7 +109,7 @@ def test_the_current_file_content_is_loaded(tmp_path: Path, monkeypatch: pytest.
         assert [expr.data for expr in instance.updates.values()] == [value]
         for name in [name for name in sys.modules if name.startswith("model_")]:
             monkeypatch.delitem(sys.modules, name)
-        linecache.clearcache()
+        linecache.cache.pop(str(path), None)  # the generated models of other tests have no source but this cache
     assert list(tmp_path.iterdir()) == [path]
 
 

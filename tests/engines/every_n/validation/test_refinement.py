@@ -74,7 +74,7 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
         (records.parts_of, "(TRUE, *inner)", "(FALSE, *inner)"),
     ],
     Walks: [
-        (loops._parallel_loop, "z3.And(in_range, value <= _at(value, variable, last))", "in_range"),
+        (loops._parallel_loop, "z3.And(in_range, position <= _at(position, variable, last))", "in_range"),
         (loops._bind_exit, "at(value) <= value", "value <= at(value)"),
         (loops._last_write, "value <= _at(value, variable, last)", "value >= _at(value, variable, last)"),
         (loops._unroll, "path_without(before, [*ctx.frame.returns[returns:], *exits])", "before"),
