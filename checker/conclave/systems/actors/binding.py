@@ -81,6 +81,12 @@ def new_model_class(
     return root
 
 
+def bound_anew(model: Model, **changes: Any) -> ActorSystem:
+    """Bind the parameters that the user has given, with some changed, and without any executed steps."""
+    given = {name: model.parameters[name] for name in model.__given__}
+    return origin_of(type(model)).root(**given | changes)
+
+
 def rebind(model: System, behavior: Behavior | None = None, binder: Binder | None = None) -> System:
     """Bind the same configuration with a new numbering, reusing the executed steps that are still valid."""
     given = {name: model.parameters[name] for name in model.__given__}

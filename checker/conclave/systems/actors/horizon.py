@@ -7,7 +7,7 @@ from conclave.base.numerals import plural
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
-from conclave.systems.actors.binding import origin_of
+from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.durations import longest_duration
 from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.last_tick import (
@@ -42,7 +42,7 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
             stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
             return withhold(result, stop)
 
-        further = check(replace(request, model=_ending_at(request, needed)), engine)
+        further = check(replace(request, model=bound_anew(request.model, last_tick=needed)), engine)
         if result.violated.keys() - further.violated.keys():
             return withhold(replace(result, interrupted=further.interrupted), UNFINISHED)
         result = replace(further, parameters=result.parameters)
@@ -61,15 +61,9 @@ def _longest_wait(model: ActorSystem) -> Duration:
     return longest_of(longest, *map(Duration, counted))
 
 
-def _ending_at(request: Request, last_tick: int) -> ActorSystem:
-    model = request.model
-    given = {name: model.parameters[name] for name in model.__given__}
-    return origin_of(type(model)).root(**given | {"last_tick": last_tick})
-
-
 def _with_long_runs(request: Request, result: Run, check: _Check) -> Run:
     """The source does not show every duration: one may come in a message, for example."""
-    model = _ending_at(request, _LONG_RUNS["steps"])
+    model = bound_anew(request.model, last_tick=_LONG_RUNS["steps"])
     runs = simulate(replace(request, options=_LONG_RUNS, on_partial_result=None, on_verdict=None), model, check)
     found = {verdict.property: verdict for verdict in runs.with_traces}
 

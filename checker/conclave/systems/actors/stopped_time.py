@@ -10,7 +10,7 @@ from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, interr
 from conclave.semantics.requests.checker import Explore
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop
-from conclave.systems.actors.binding import origin_of
+from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
@@ -69,15 +69,14 @@ def _cut_within_term(behavior: Behavior) -> str | None:
 def _cut_attempt(behavior: Behavior) -> str | None:
     if behavior.has_stopwatches:
         return None  # only the model can tell which timeouts of a program follow each other
-    states = [local for local, outcome in behavior.outcomes() if outcome.cut_term not in (None, local.term)]
-    if effects_in_silence(behavior, states).keys() <= known_effects(behavior):
+    if effects_in_silence(behavior, _before_cut_terms(behavior)).keys() <= known_effects(behavior):
         return None
     return "time stops when is_within cuts off a new term, but an actor does something new in a later one; widen it"
 
 
 def _cut_count(behavior: Behavior) -> str | None:
     """Look for a number that is no copy of the term, and has its highest or lowest value in the last term alone."""
-    if all(outcome.cut_term in (None, local.term) for local, outcome in behavior.outcomes()):
+    if not _before_cut_terms(behavior):
         return None
     last_term = max(local.term for local in behavior.states.values())
     if last_term < 2:
@@ -103,15 +102,18 @@ def _cut_count(behavior: Behavior) -> str | None:
     return None
 
 
+def _before_cut_terms(behavior: Behavior) -> list[LocalState]:
+    """Return the states in which the bound cuts off a step into another term."""
+    return [local for local, outcome in behavior.outcomes() if outcome.cut_term not in (None, local.term)]
+
+
 def _numbers(behavior: Behavior, local: LocalState) -> dict[str, int]:
     return {path: int(text) for path, text in behavior.parts(local).items() if text.removeprefix("-").isdecimal()}
 
 
 def _search_without_bounds(model: ActorSystem, names: list[str], explore: Explore) -> Stop | None:
-    given = {name: model.parameters[name] for name in model.__given__}
     with ignoring_bounds():
-        unbounded = origin_of(type(model)).root(**given | {"room": 0})
-        found = explore(unbounded, names, _MAX_STATES)
+        found = explore(bound_anew(model, room=0), names, _MAX_STATES)
 
     for verdict in found.verdicts:
         if verdict.outcome is Outcome.VIOLATED:

@@ -27,7 +27,7 @@ from conclave.semantics.traces.state_wording import StateWording
 from conclave.systems.actors import checking, replay
 from conclave.systems.actors.actor import Actor, Actors, overrides
 from conclave.systems.actors.binder import Binder
-from conclave.systems.actors.binding import origin_of
+from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.formatting import format_value, has_type
 from conclave.systems.actors.horizon import check_far_enough
@@ -100,8 +100,7 @@ class ActorRebinder(Rebinder):
         return with_large_sizes(fit_sizes(self.model))
 
     def fresh(self) -> Model:
-        model = self.model
-        return origin_of(type(model)).root(**{name: model.parameters[name] for name in model.__given__})
+        return bound_anew(self.model)
 
 
 class ActorReplayer(Replayer):
