@@ -1,7 +1,8 @@
 """Finds out whether a proof is due to the end of the default stall.
 
 Silent runs (``timing/situations.py``) tell the length of a plain count in any model, but follow one schedule. So the
-search is repeated with twice the stall while a variable takes new values; in a small model, while they combine anew.
+search is repeated with twice the stall while the memory of a process holds something new; in a small model, while any
+situation is new.
 """
 
 from typing import NamedTuple
