@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Figure, Question, answer
 from tests.laws.relations import require
 from tests.laws.timing import with_idle_timer
 from tests.random_cases import some
@@ -126,7 +126,7 @@ def test_a_single_tie_does_not_excuse_deposing_a_leader(nodes: int, wait: str) -
 
 
 SLOW_DISK = """
-from conclave import Election, Map, Optional, Var, timeout, when
+from conclave import Election, Map, Optional, Var, timeout, when, within
 
 N = Election.Node
 
@@ -134,6 +134,7 @@ N = Election.Node
 class M(Election):
     stands = Map(N, bool)
     leader = Var(Optional(N))
+    term = Var(int)
 
     @timeout(i=N, after=(150, 300), random=True)
     def stand(self, i):
@@ -145,6 +146,8 @@ class M(Election):
         when(self.stands[i])
         if not all(self.stands[j] for j in self.Node):
             self.leader = i
+        else:
+            {lost}
         for j in self.Node:
             self.stands[j] = False
 
@@ -155,5 +158,15 @@ class M(Election):
 
 @pytest.mark.parametrize("disk", some([50, 1, 10, 25, 30, 49], 1))
 def test_three_timers_fit_into_one_tick_without_a_tie(disk: int) -> None:
-    question = Question(SLOW_DISK.format(disk=disk)).about("termination")
+    question = Question(SLOW_DISK.format(disk=disk, lost="pass")).about("termination")
     require(answer(question).verdicts["termination"] == VIOLATED, "termination is not violated", question)
+
+
+@pytest.mark.parametrize("disk", some([50, 1, 10, 25], 1))
+@pytest.mark.parametrize(("step", "right"), some([("+= 1", VIOLATED), ("+= self.term + 1", UNKNOWN)], 1))
+def test_a_bound_on_terms_hides_no_near_ties(step: str, right: str, disk: int) -> None:
+    lost = f"within(self.term < {Random(disk).randint(2, 4)}); self.term {step}"
+    question = Question(SLOW_DISK.format(disk=disk, lost=lost))
+    require(answer(question).verdicts["termination"] == right, f"termination is not {right}", question)
+    limited = question.given(leader_within=400).about("leader within")
+    require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)

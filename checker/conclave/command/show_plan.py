@@ -32,11 +32,11 @@ def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
 def _variant(entry: Entry, first: Entry) -> str:
     """Name the parameters that differ from the user's, and the sizes."""
     parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
-    if WIDENED in entry.sizes:  # its other sizes follow from that
+    if entry.sizes.get(WIDENED, 1) > 1:  # its other sizes follow from that
         return ", ".join([*parts, f"bounds {entry.sizes[WIDENED]} times as wide"])
     for name, value in entry.sizes.items():
         if name == COUNTED:
             parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED)):
+        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED, WIDENED)):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

@@ -5,6 +5,7 @@ checked again with a much finer tick.
 """
 
 from collections.abc import Iterator
+from contextlib import suppress
 from copy import copy
 from dataclasses import replace
 from math import ceil
@@ -14,19 +15,25 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
+from conclave.checking.beyond.widening import widened_copies
+from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
+from conclave.checking.further.wider_horizons import repeat_without_bounds
 from conclave.checking.questions import uses_zones
+from conclave.language.data.lifted_bounds import COUNTED
 from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.model import Model
 from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.verdict import Run, Stop
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 _PARTS_FOR_ZONES = 100
@@ -47,10 +54,13 @@ def near_ties(check: Check) -> Iterator[Evidence]:
     names = _assuming(check, AssumptionKind.TIES_STOP)
     if has_limit:
         names += [TIME_LIMIT, NO_STARVED_TIMEOUT.name]
-    elif not names or not _is_worthwhile(result):
+    elif not names:
+        return
+    elif not _is_worthwhile(result):
+        yield _wider_ties(model)
         return
 
-    found = _search_finer(check, names)
+    found = _search_finer(check, names, prefers_zones=True)
     verdicts = () if found is None else found.verdicts
     coarse = known_figure(result)
     if coarse is None and has_limit:  # another engine has answered
@@ -63,9 +73,53 @@ def near_ties(check: Check) -> Iterator[Evidence]:
         cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
         reason = "no violation in whole ticks, but an outage may last longer if timers miss a tie by less than a tick"
         yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
-    yield from (Answer(verdict, Carries.RUNS) for verdict in verdicts if verdict.property in names)
-    if found is not None and (has_limit or found.interrupted):
-        yield from if_cut_short(found)
+
+    yield from _evidence_from(check, found, names)
+    names = _undecided(found, names)
+    if names and _allows_zones(check, model, names):
+        found = _search_finer(check, names, prefers_zones=False)
+        yield from _evidence_from(check, found, names)
+    if _undecided(found, names):
+        yield _wider_ties(model)
+
+
+def _undecided(found: Run | None, names: list[str]) -> list[str]:
+    decided = () if found is None else [v.property for v in found.verdicts if v.is_proof or v.trace is not None]
+    return [name for name in names if name not in decided]
+
+
+def _evidence_from(check: Check, found: Run | None, names: list[str]) -> Iterator[Evidence]:
+    if found is None:
+        return
+    verdicts = [*map(found.verdict, names)]
+    yield from if_cut_short(found)
+    yield from (_doubt(verdict, found) for verdict in verdicts if verdict.lacked_resources or found.interrupted)
+    if not _is_counted(found.model):
+        yield from (Answer(verdict, Carries.RUNS | Carries.DOUBTS) for verdict in verdicts)
+        return
+
+    if doubts := [_doubt(verdict, found) for verdict in verdicts if verdict.trace is not None]:
+        yield from doubts
+        finer = _with_tick(check.result.model, timing_of(found.model).resolution)
+        doubted = replace(decide(check.result, doubts), model=finer)
+        repeated = repeat_without_bounds(doubted, verdicts, check.request.deadline)
+        yield from repeated
+        # That reports only the runs that pass a bound.
+        if within := found.violated.keys() - decide(doubted, repeated).violated.keys() - {NO_STARVED_TIMEOUT.name}:
+            bounded = _explore(check, finer, sorted(within), found.figures is not None and found.figures.has_zones)
+            yield from (Answer(verdict, Carries.RUNS) for verdict in bounded.verdicts)
+
+
+def _doubt(verdict: Verdict, found: Run) -> Doubt:
+    tick = timing_of(found.model).resolution
+    reason = f"no violation in whole ticks, but with resolution={tick}"
+    reason += f": {verdict.reason}" if verdict.outcome is Outcome.UNKNOWN else " it fails, perhaps beyond a bound"
+    return Doubt([verdict.property], Stop(verdict.cause or Cause.HORIZON, reason, Safeguard.TIED_OUTAGES))
+
+
+def _wider_ties(model: Model) -> DetailNote:
+    tick = timing_of(model).resolution
+    return DetailNote(f"timers that miss a tie by less than {tick} count as tied, since chance ends that, too")
 
 
 def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
@@ -75,8 +129,8 @@ def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
 def _is_worthwhile(result: Run) -> bool:
     """Chance ends near ties, too, so only an exact time in long ticks is worth a long search."""
     figures = result.figures
-    if figures is None or any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits):
-        return False  # zones do not decide liveness in runs that reach a ``within``
+    if figures is None:
+        return True  # another engine has answered
     if figures.has_zones:
         return figures.states <= _MANY_ZONES
     time = result.failover
@@ -100,16 +154,42 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
     return finer is not None and finer.time is not None and finer.time <= limit and (finer.is_exact or finer is coarse)
 
 
-def _search_finer(check: Check, names: list[str]) -> Run | None:
-    model = check.result.model
+def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
+    for model in _with_counters(check):
+        with suppress(ModelMistake, UsageError):  # the compiler may refuse the copy, or so many ticks
+            has_zones = prefers_zones and _allows_zones(check, model, names)
+            tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
+            return _explore(check, _with_tick(model, tick), names, has_zones)
+    return None
+
+
+def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:
+    return uses_zones(follow_up(replace(check.request, prefers_zones=True), model, names))
+
+
+def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> Run:
     figures = check.result.figures
-    by_zones = copy(check)
-    by_zones.request = replace(check.request, prefers_zones=True)
-    has_zones = uses_zones(follow_up(by_zones.request, model, names))
-    tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
+    finer = copy(check)
+    finer.request = replace(check.request, prefers_zones=has_zones)
+    max_states = max(_MIN_STATES, 4 * figures.states if figures else 0)
+    return finer.explore(resized(model, {ONLY_UNTIED: 1}), names, max_states)
+
+
+def _with_counters(check: Check) -> Iterator[Model]:
+    """Yield the best copy first. A bound on the terms would cut off the loops in which votes split."""
+    result = check.result
+    has_bound = any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits)
+    if result.counted is not None and result.counted.is_complete:
+        yield result.counted.model
+    elif has_bound and not check.request.is_bounded:
+        yield from filter(_is_counted, widened_copies(result, 1))
+    yield result.model
+
+
+def _is_counted(model: Model) -> bool:
+    return COUNTED in size_overrides(model)
+
+
+def _with_tick(model: Model, tick: float) -> Model:
     given = {name: model.parameters[name] for name in model.__given__}
-    try:
-        finer = resized(type(model)(**given | {RESOLUTION: tick}), {**size_overrides(model), ONLY_UNTIED: 1})
-        return by_zones.explore(finer, names, max(_MIN_STATES, 4 * figures.states if figures else 0))
-    except (ModelMistake, UsageError):  # its durations may have too many ticks
-        return None
+    return resized(type(model)(**given | {RESOLUTION: tick}), size_overrides(model))

@@ -8,7 +8,7 @@ brings something new or costs little.
 from collections.abc import Iterator
 from contextlib import suppress
 
-from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.search import Check
@@ -92,8 +92,8 @@ def _in_question(check: Check) -> list[str]:
         return urgent
 
     if not variety_in(found).situations:  # another engine has answered
-        found = check.explore(found.model, [NO_MODEL_ERROR.name], FEW_STATES)
-    return [proof.property for proof in proofs] if found.is_complete and variety_in(found).has_last_phase else []
+        found = check.explore(found.model, [NO_MODEL_ERROR.name], _MIN_STATES)
+    return [proof.property for proof in proofs] if not found.is_complete or variety_in(found).has_last_phase else []
 
 
 def _may_hide_behavior(result: Run) -> bool:
@@ -128,22 +128,26 @@ def _growing(earlier: Run, found: Run, names: list[str]) -> list[str]:
 
 
 def _without_proof(check: Check, found: Run, names: list[str]) -> Iterator[Evidence]:
-    """A counterexample counts once the model without bounds has repeated it."""
-    from conclave.checking.beyond.look import look_beyond
-
     verdicts = [*map(found.verdict, names)]
     doubts = [_doubt(verdict, widening_of(found.model)) for verdict in verdicts]
     yield from doubts
-    if shown := tuple(verdict.property for verdict in verdicts if verdict.trace is not None):
-        sample = Sample(shown, {}, is_brief=True)
-        runs = {v.property: v.trace for v in verdicts if has_run(v) and v.trace is not None}
-        counted = Counted(counterexamples=runs, is_exact=True)
-        try:
-            with interruptible(check.request.deadline):
-                repeated = [*look_beyond(decide(check.result, doubts), sample, counted, Background())]
-        except GaveUp as ending:
-            repeated = [CutShort(ending.cause is Cause.INTERRUPT)]
-        yield from repeated
+    yield from repeat_without_bounds(decide(check.result, doubts), verdicts, check.request.deadline)
+
+
+def repeat_without_bounds(result: Run, verdicts: list[Verdict], deadline: Deadline) -> list[Evidence]:
+    """A counterexample of a wider copy counts once the model of ``result`` has repeated it without its bounds."""
+    shown = tuple(verdict.property for verdict in verdicts if verdict.trace is not None)
+    if not shown:
+        return []
+    from conclave.checking.beyond.look import look_beyond
+
+    runs = {v.property: v.trace for v in verdicts if has_run(v) and v.trace is not None}
+    counted = Counted(counterexamples=runs, is_exact=True)
+    try:
+        with interruptible(deadline):
+            return [*look_beyond(result, Sample(shown, {}, is_brief=True), counted, Background())]
+    except GaveUp as ending:
+        return [CutShort(ending.cause is Cause.INTERRUPT)]
 
 
 def _doubt(verdict: Verdict, factor: int) -> Doubt:
