@@ -30,8 +30,7 @@ _OPERATORS: dict[type, Any] = {
 
 
 def longest_duration(behavior: Behavior) -> Duration:
-    steps = (step for local in behavior.states.values() for step in local.steps.values())
-    timers = {timer for step in steps for outcome in step.outcomes for timer in outcome.ticks}
+    timers = {timer for _, outcome in behavior.outcomes() for timer in outcome.ticks}
     found = [Duration(ticks) for name, ticks in timers if name is not Clock.clock]
 
     config = behavior.config

@@ -15,14 +15,15 @@ import gc
 import inspect
 import linecache
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import Position
-from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
 from conclave.systems.actors.import_draws import is_stdlib
 
 _ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
@@ -49,26 +50,53 @@ def expose_pending_values(classes: Iterable[type]) -> None:
             _rewrite_functions(namespace, file)
 
 
-def _rewrite_functions(namespace: dict[str, Any], file: str) -> None:
+@contextmanager
+def showing_comparisons(namespaces: Iterable[dict[str, Any]]) -> Iterator[None]:
+    """In this block, the user's functions with these globals report to ``comparisons.recording``."""
+    originals: dict[FunctionType, CodeType] = {}
+    try:
+        for namespace in namespaces:
+            if not (file := namespace.get("__file__") or "<unknown>").startswith((*LIBRARY_DIRS, "<")):
+                originals |= _rewrite_functions(namespace, file, shows_comparisons=True)
+        yield
+    finally:
+        for function, code in originals.items():
+            function.__code__ = code
+
+
+def _rewrite_functions(
+    namespace: dict[str, Any], file: str, shows_comparisons: bool = False
+) -> dict[FunctionType, CodeType]:
+    """Return the code that has been replaced."""
+    from conclave.systems.actors.comparisons import compared, tested
     from conclave.systems.actors.rewriting import HELPERS, HIDDEN
 
-    old, new = _versions(file, "".join(linecache.getlines(file, namespace)))
-    for name, helper in (HELPERS | {"is_alive": lambda: True, "fatal": tuple}).items():
+    old, new = _versions(file, "".join(linecache.getlines(file, namespace)), shows_comparisons)
+    helpers = HELPERS | {"is_alive": lambda: True, "fatal": tuple, "compared": compared, "tested": tested}
+    for name, helper in helpers.items():
         namespace.setdefault(HIDDEN + name, helper)
 
+    replaced = {}
     for function in (one for one in gc.get_referrers(namespace) if type(one) is FunctionType):
-        key = function.__code__.co_qualname, function.__code__.co_firstlineno
-        is_same = old.get(key) == [function.__code__] or "@pytest_ar" in function.__code__.co_names  # not edited since
-        if is_same and [code.co_freevars for code in new.get(key, ())] == [function.__code__.co_freevars]:
+        code = function.__code__
+        key = code.co_qualname, code.co_firstlineno
+        is_same = old.get(key) == [code] or "@pytest_ar" in code.co_names  # not edited since
+        is_same |= shows_comparisons and id(code) in _rewritten
+        if is_same and [one.co_freevars for one in new.get(key, ())] == [code.co_freevars]:
+            replaced[function] = code
             function.__code__ = new[key][0]
+    return replaced
 
 
 @cache
-def _versions(file: str, source: str) -> list[dict[tuple[str, int], list[CodeType]]]:
+def _versions(file: str, source: str, shows_comparisons: bool) -> list[dict[tuple[str, int], list[CodeType]]]:
+    from conclave.systems.actors.comparisons import observe_comparisons
     from conclave.systems.actors.rewriting import rewrite
 
-    trees = ast.parse(source), rewrite(ast.parse(source), is_library=False)
-    old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in trees)
+    rewritten = rewrite(ast.parse(source), is_library=False)
+    if shows_comparisons:
+        observe_comparisons(rewritten, file)
+    old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in (ast.parse(source), rewritten))
     _rewritten.update({id(code): code for codes in new.values() for code in codes})
     return [old, new]
 

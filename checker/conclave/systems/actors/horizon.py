@@ -22,6 +22,7 @@ from conclave.systems.actors.last_tick import (
 )
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
+from conclave.systems.actors.thresholds import time_to_threshold
 
 _LONG_RUNS = {"runs": 4, "steps": 400}
 
@@ -52,7 +53,7 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
 def _longest_wait(model: ActorSystem) -> Duration:
     """Six missed heartbeats are a duration, too. Without faults, the long runs reach the end of such a count."""
     behavior = model._tables.behavior
-    longest = longest_duration(behavior)
+    longest = longest_of(longest_duration(behavior), time_to_threshold(behavior, model.last_tick))
     if not has_faults(model):
         return longest
     known = known_effects(behavior)

@@ -23,6 +23,7 @@ from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import Actor, election_view, overrides, state_of
+from conclave.systems.actors.comparisons import Comparison
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.dropped_coroutines import record_dropped_coroutines
 from conclave.systems.actors.formatting import format_message, format_state, format_value
@@ -155,6 +156,8 @@ class Behavior:
     """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
     has_rare_choices = False
     """Whether an option may be so unlikely that a loop which only that option ends outlasts a timeout."""
+    comparisons: list[tuple[LocalState, MoveOutcome, set[Comparison]]] | None = None
+    """What each step has compared, if the code always shows that."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config = config

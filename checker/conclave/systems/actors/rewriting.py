@@ -46,6 +46,20 @@ def rewrite(tree: ast.Module, is_library: bool) -> ast.Module:
     return tree
 
 
+def is_hold(node: ast.BoolOp) -> bool:
+    """Return whether ``rewrite`` has added an expression, to hold a pending value."""
+    last = node.values[-1]
+    return isinstance(last, ast.Subscript) and getattr(last.value, "id", "") == HELD
+
+
+def iterator_of(loop: ast.For) -> ast.expr | None:
+    """Return an expression for the iterator of a rewritten loop, which is valid after the body's first statement."""
+    match loop.body[0]:
+        case ast.Expr(ast.Call(ast.Name(name))) if name == f"{HIDDEN}keep":
+            return ast.copy_location(_call("iterator", _name(HELD)), loop.iter)
+    return None
+
+
 def _fill_locations(values: Iterable[Any], outer: dict[str, Any]) -> None:
     """Like ``ast.fix_missing_locations``, which would take as long as all the rest."""
     for value in values:
@@ -482,6 +496,7 @@ HELPERS: dict[str, Any] = {
     "aloop": lambda held, iterable: _loop(held, iterable, aiter),
     "enter": _enter,
     "keep": _keep,
+    "iterator": lambda held: held[-1][-1].subject,
     "caught": _caught,
     "feed": _feed,
     "feed_lazy": lambda held, value: _feed(held, value, _LAZY),

@@ -4,6 +4,7 @@ A bound on numbered heartbeats thus ends every partition early, and one on terms
 The bound is opaque code, which cannot be widened. So only a bound on terms is trusted, and only after some tests.
 """
 
+import os
 from collections import defaultdict
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, interruptible
@@ -14,6 +15,7 @@ from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
+from conclave.systems.actors.thresholds import threshold_beyond_terms
 
 _MAX_STATES = 2_000
 """Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
@@ -29,7 +31,7 @@ def doubt_bounds(deadline: Deadline, result: Run, names: list[str], explore: Exp
 
     try:
         with interruptible(deadline):
-            problem = _full_link(model, result) or _cut_step(model, is_small)
+            problem = _full_link(model, result) or _cut_step(model, is_small) or _cut_approach(model._tables.behavior)
     except GaveUp as ending:
         cancel_alarm()
         return _stop(f"{ending}, while testing a bound that stops time; give more with --seconds", ending.cause)
@@ -100,6 +102,14 @@ def _cut_count(behavior: Behavior) -> str | None:
             problem = f"time stops when is_within cuts off a new term, while {path} still takes new values"
             return f"{problem}; cap that number and widen the bound until it fits"
     return None
+
+
+def _cut_approach(behavior: Behavior) -> str | None:
+    is_cut = any(outcome.leaves_bound for _, outcome in behavior.outcomes())
+    if not is_cut or (position := threshold_beyond_terms(behavior)) is None:
+        return None
+    place = f"{os.path.basename(position.file)}:{position.line}"
+    return f"time stops at is_within, before a number has reached its threshold ({place}); widen the bound"
 
 
 def _before_cut_terms(behavior: Behavior) -> list[LocalState]:

@@ -25,6 +25,7 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import HANDLERS, Actor, overrides
+from conclave.systems.actors.comparisons import Comparison, recording
 from conclave.systems.actors.formatting import format_state
 from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
@@ -65,12 +66,15 @@ class ProgramBehavior(Behavior):
     has_rare_choices = True
 
     config: ProgramConfig
+    comparisons: list[tuple[LocalState, MoveOutcome, set[Comparison]]]
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
         raise_all(sharing_mistakes(config))
         self.world = config.world
         self.modules = modules or new_modules(config)
+        self.comparisons = []
 
+        self._has_bound = any(overrides(cls, "is_within") for cls in config.classes)
         self._version = self.world.version
         self._replays = 0
         self._collections = gc.get_stats()
@@ -207,7 +211,12 @@ class ProgramBehavior(Behavior):
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Also note the crashes within the move, which need no execution of their own."""
         self.monitor.sees_calls = self._is_watched(local.me)
-        outcome = super().take(local, process, move, output)
+        if self.world.follows_gaps and (self._has_bound or self.world.is_absolute):
+            with recording() as seen:
+                outcome = super().take(local, process, move, output)
+            self.comparisons.append((local, outcome, seen))
+        else:
+            outcome = super().take(local, process, move, output)
         if isinstance(process, ProgramProcess) and outcome.move and output is not None and self.may_crash[local.me]:
             for number, cut in enumerate(process.cuts, 1):
                 if cut.sent or cut.remains != self._remains[local]:  # else it is a crash before the step

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from conclave.base.errors import Position
+from conclave.systems.actors.comparisons import Site
 from conclave.systems.actors.last_tick import Duration, longest_of
 
-Site = tuple[str, int, int]
-"""The file and line of an operator, and a number that tells it from others. A store has no file."""
 STORE: Site = ("", 0, 0)
+"""A store has no file."""
 
 NEVER = 31 * 86_400
 """Seconds. A longer duration stands for "never"."""
@@ -30,7 +30,10 @@ class ComparedDurations:
 
     def note(self, site: Site, seconds: float) -> None:
         if seconds * 1000 > self._longest.length and seconds <= NEVER:
-            self._longest = longest_of(self._longest, _duration(site, seconds))
+            self.note_duration(_duration(site, seconds))
+
+    def note_duration(self, duration: Duration) -> None:
+        self._longest = longest_of(self._longest, duration)
 
     def note_operand(self, site: Site, now: int, seconds: float) -> None:
         """Only the earliest operand counts: one that grows with the run, as in ``start + k * period``, has no end."""

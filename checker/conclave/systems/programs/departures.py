@@ -216,7 +216,8 @@ _explored("CPython", "the order of a set of a few strings", "builtins: ordered o
 _exact(
     "CPython",
     "twins in Python of functions in C, and hooks that only observe",
-    "builtins: id locals exit quit as_number next_round notice_exception operand track_generator track_instances; "
+    "builtins: id locals exit quit as_number next_round notice_exception operand compared tested "
+    "track_generator track_instances; "
     "itertools: count cycle; _functools: reduce cmp_to_key partial; atexit: register unregister; "
     "contextlib: suppress.__exit__; runpy: compile; _interpqueues: _register_heap_types",
 )

@@ -10,6 +10,7 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, too_early, withhold
+from conclave.systems.actors.thresholds import time_to_threshold
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
 
@@ -28,8 +29,14 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
     result = search(request)
     if world.is_absolute and constants.has_timed_views:
         result = replace(result, verdicts=tuple(_limited(verdict, result) for verdict in result.verdicts))
+    if not any(map(ends_at_last_tick, result.verdicts)):
+        return result
+
+    assert isinstance(result.model, ProgramSystem)
+    ticks, position = time_to_threshold(result.model._tables.behavior, world.horizon - 1)
+    world.compared.note_duration(Duration(ticks * world.tick, position))
     stop = ends_too_early(world, world.longest_duration())
-    if stop is None or not any(map(ends_at_last_tick, result.verdicts)):
+    if stop is None:
         return result
 
     # A second search may be cut short before it has found a violation again.

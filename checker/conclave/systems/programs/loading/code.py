@@ -12,6 +12,7 @@ from types import CodeType
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.systems.actors import rewriting
+from conclave.systems.actors.comparisons import observe_comparisons
 from conclave.systems.actors.rewriting import HELD, HIDDEN
 from conclave.systems.programs.machine import arithmetic, finalizers, observed
 from conclave.systems.programs.machine.scheduler import is_users
@@ -65,6 +66,8 @@ def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
     finalizers.add_tracking(tree, file, source)
     tree = observed.observe(tree, is_own)
     tree = rewriting.rewrite(tree, is_shared)
+    if is_own:
+        observe_comparisons(tree, file)
     # The durations of the standard library end in waits.
     if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
         observed.observe_arithmetic(tree, file, is_own)

@@ -11,8 +11,9 @@ import calendar
 from dataclasses import dataclass
 from typing import Any
 
+from conclave.systems.actors.comparisons import Site
 from conclave.systems.actors.rewriting import HIDDEN
-from conclave.systems.programs.compared import NEVER, UNITS, Site
+from conclave.systems.programs.compared import NEVER, UNITS
 from conclave.systems.programs.machine import traits
 from conclave.systems.programs.machine.clock import UPTIME, WALL
 from conclave.systems.programs.machine.scheduler import Machine

@@ -1,0 +1,135 @@
+"""A count that ends far beyond the horizon gets no ✓, however the code tests for its end."""
+
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.random_cases import some
+
+pytestmark = pytest.mark.soundness
+
+HEAD = """
+import socket
+import time
+
+from conclave import Actor, Param, Program
+
+K = {count}
+
+
+def reached(value, limit):
+    return value >= limit
+"""
+
+REFUSED = """
+class M(Actor):
+    n = Param(2)
+
+    def on_start(self):
+        self.x = {start}
+        self.set_timer("campaign", 2)
+
+    def on_timeout(self, timer):
+        self.term += 1
+        self.send(1 - self.me, STAMP)
+
+    def on_message(self, sender, message):
+        if message != "no":
+            self.send(sender, "no")
+            return
+        {step}
+        if {is_over}:
+            self.leader = self.me
+        else:
+            self.set_timer("campaign", 2)
+"""
+
+CANDIDATE = """
+class M(Program):
+    n = Param(2)
+
+    def main(self):
+        self.x = {start}
+        {loop}:
+            self.term += 1
+            time.sleep(1)
+            {step}
+            if {is_over}:
+                break
+        self.leader = self.me
+        while True:
+            time.sleep(1)
+"""
+
+STANDBY = """
+class M(Program):
+    n = Param(2)
+    partitions = Param(1)
+
+    def main(self):
+        link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        link.bind(("0.0.0.0", 5000))
+        link.settimeout(2)
+        while self.me and self.hears(link):
+            pass
+        self.leader = self.me
+        while True:
+            if self.me == 0:
+                link.sendto(str(int(time.time())).encode(), ("node1", 5000))
+            time.sleep(1)
+
+    def hears(self, link):
+        self.x = {start}
+        {loop}:
+            try:
+                return link.recv(100)
+            except TimeoutError:
+                {step}
+            if {is_over}:
+                break
+"""
+
+BOUND = """
+    def is_within(self):
+        return self.term <= 3
+"""
+
+ELECTIONS = {
+    "terms of an actor": REFUSED.replace("STAMP", "0") + BOUND,
+    "last tick of an actor": REFUSED.replace("STAMP", "self.now()"),
+    "terms of a program": CANDIDATE + BOUND,
+    "last tick of a program": STANDBY,
+}
+
+PLAIN = {"start": "0", "step": "self.x += 1", "is_over": "self.x == K", "loop": "while True"}
+SPELLINGS = {
+    "equal": {},
+    "ordered": {"is_over": "not 0 <= self.x < K"},
+    "helper": {"is_over": "reached(self.x, 1) and reached(self.x, K)"},
+    "remainder": {"is_over": "self.x % K == 0"},
+    "countdown": {"start": "K", "step": "self.x -= 1", "is_over": "not self.x"},
+    "float": {"step": "self.x += 0.5", "is_over": "self.x >= K / 2"},
+    "list": {"start": "[]", "step": "self.x.append(None)", "is_over": "len(self.x) == K"},
+    "loop": {"loop": "for _ in range(K)", "step": "pass", "is_over": "False"},
+}
+CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if how != "loop" or "program" in one]
+
+
+def counting(election: str, spelling: str, count: int) -> Question:
+    source = HEAD + ELECTIONS[election]
+    return Question(source.format(count=count, **PLAIN | SPELLINGS[spelling])).about("uniqueness")
+
+
+@pytest.mark.parametrize(("election", "spelling"), some(CASES, 4))
+def test_a_long_count_gets_no_proof(election: str, spelling: str) -> None:
+    assert answer(counting(election, spelling, 2)).verdicts["uniqueness"] == VIOLATED
+    question = counting(election, spelling, Random(election + spelling).randint(5_000, 50_000))
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("election", some([*ELECTIONS], 1))
+def test_a_count_that_moves_away_from_its_threshold_leaves_the_proof(election: str) -> None:
+    question = counting(election, "equal", -1)
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
