@@ -1,5 +1,6 @@
 """A count that ends far beyond the horizon gets no ✓, however the code tests for its end."""
 
+import re
 from random import Random
 
 import pytest
@@ -13,8 +14,9 @@ pytestmark = pytest.mark.soundness
 HEAD = """
 import socket
 import time
+from collections import deque
 
-from conclave import Actor, Param, Program
+from conclave import Actor, Param, Party, Program
 
 K = {count}
 
@@ -91,6 +93,30 @@ class M(Program):
                 break
 """
 
+CLIENT = """
+class Store(Actor):
+    def on_request(self, sender, request):
+        NOTE
+
+    def is_within(self):
+        return self.term <= 8
+
+
+class M(Actor):
+    n = Param(2)
+    store = Party("store", actor=Store)
+
+    async def run(self):
+        self.x = {start}
+        {loop}:
+            await self.request(self.store, "acquire")
+            {step}
+            if {is_over}:
+                break
+            await self.sleep(1)
+        self.leader = self.me
+"""
+
 BOUND = """
     def is_within(self):
         return self.term <= 3
@@ -101,6 +127,8 @@ ELECTIONS = {
     "last tick of an actor": REFUSED.replace("STAMP", "self.now()"),
     "terms of a program": CANDIDATE + BOUND,
     "last tick of a program": STANDBY,
+    "terms of a store": CLIENT.replace("NOTE", "self.term += 1"),
+    "last tick of a store": CLIENT.replace("NOTE", "self.seen = self.now()"),
 }
 
 PLAIN = {"start": "0", "step": "self.x += 1", "is_over": "self.x == K", "loop": "while True"}
@@ -113,8 +141,13 @@ SPELLINGS = {
     "float": {"step": "self.x += 0.5", "is_over": "self.x >= K / 2"},
     "list": {"start": "[]", "step": "self.x.append(None)", "is_over": "len(self.x) == K"},
     "loop": {"loop": "for _ in range(K)", "step": "pass", "is_over": "False"},
+    "numbered loop": {"loop": "for _ in enumerate(range(K))", "step": "pass", "is_over": "False"},
+    "lazy loop": {"loop": "for _ in (k for k in range(K))", "step": "pass", "is_over": "False"},
+    "ballot": {"is_over": "(self.x, self.me) >= (K, 0)"},
+    "window": {"start": "deque([True], K)", "step": "self.x.append(False)", "is_over": "not any(self.x)"},
+    "shared test": {"is_over": "reached(K, K) and reached(self.x, K)"},
 }
-CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if how != "loop" or "program" in one]
+CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]
 
 
 def counting(election: str, spelling: str, count: int) -> Question:
@@ -122,7 +155,7 @@ def counting(election: str, spelling: str, count: int) -> Question:
     return Question(source.format(count=count, **PLAIN | SPELLINGS[spelling])).about("uniqueness")
 
 
-@pytest.mark.parametrize(("election", "spelling"), some(CASES, 4))
+@pytest.mark.parametrize(("election", "spelling"), some(Random(0).sample(CASES, len(CASES)), 4))
 def test_a_long_count_gets_no_proof(election: str, spelling: str) -> None:
     assert answer(counting(election, spelling, 2)).verdicts["uniqueness"] == VIOLATED
     question = counting(election, spelling, Random(election + spelling).randint(5_000, 50_000))
@@ -133,3 +166,23 @@ def test_a_long_count_gets_no_proof(election: str, spelling: str) -> None:
 def test_a_count_that_moves_away_from_its_threshold_leaves_the_proof(election: str) -> None:
     question = counting(election, "equal", -1)
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize("election", some([*ELECTIONS], 1))
+@pytest.mark.parametrize(
+    "habit",
+    some(
+        ["if self.x % K == 0: print(self.x)", "assert self.x < 2**16", "assert all(map(str.isidentifier, locals()))"], 1
+    ),
+)
+def test_a_harmless_habit_leaves_the_proof(habit: str, election: str) -> None:
+    source = re.sub(r"( +){step}", rf"\g<0>\n\1{habit}", HEAD + ELECTIONS[election])
+    question = Question(source.format(count=1000, **PLAIN | {"is_over": "False"})).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize("count", some([600, 5000], 1))
+def test_a_threshold_that_is_tested_in_every_other_term_gets_no_proof(count: int) -> None:
+    spelling = PLAIN | {"is_over": "self.x % 2 == 0 and self.x == K"}
+    question = Question((HEAD + ELECTIONS["terms of an actor"]).format(count=count, **spelling)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)

@@ -143,7 +143,7 @@ def test_a_long_fault_finds_a_duration_that_no_operator_shows(tmp_path):
 
 
 def test_a_wait_that_begins_after_the_last_tick_counts(tmp_path):
-    path = write_program(tmp_path, "int(time.time())\nfor _ in range(20): time.sleep(1)\ntime.sleep(30)")
+    path = write_program(tmp_path, "int(time.time())\n" + "time.sleep(1)\n" * 20 + "time.sleep(30)")
     assert "give last_tick=61" in check(path, n=1).verdict("no model error").reason
 
 

@@ -9,10 +9,10 @@ import operator
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
-from itertools import count, pairwise
+from itertools import count, filterfalse, pairwise, takewhile
 from typing import Any, NamedTuple
 
-from conclave.systems.actors.rewriting import HIDDEN, is_hold, iterator_of
+from conclave.systems.actors.rewriting import HIDDEN, is_output, iterator_of
 
 Site = tuple[str, int, int]
 """The file and line of an operator or operand, and a number that tells it from others."""
@@ -30,6 +30,10 @@ class Comparison(NamedTuple):
     left: float
     right: float
     is_true: bool
+
+    @property
+    def gap(self) -> float:
+        return round(abs(self.left - self.right), _DIGITS)
 
 
 _recordings: list[set[Comparison]] = []
@@ -55,24 +59,59 @@ def compared(value: Any, site: Site, relation: str = "", left_site: Site | None 
     return value
 
 
-def tested(value: Any, site: Site) -> Any:
+def tested(value: Any, site: Site, is_window: bool = False) -> Any:
     if _recordings:
-        number = operator.length_hint(value) if type(value) in _COUNTABLE else _number(value)
+        number = _until_uniform(value) if is_window else _remaining(value)
         if number is not None:
             _recordings[-1].add(Comparison(site, number, 0, bool(number)))
     return value
 
 
+def _remaining(value: Any) -> float | None:
+    while type(value) in (enumerate, zip):
+        value = next(iter(value.__reduce__()[1]), None)
+    return operator.length_hint(value) if type(value) in _COUNTABLE else _number(value)
+
+
+def _until_uniform(window: Any) -> int | None:
+    """Return how many more results like the last one would fill a window of recent results."""
+    if type(window) not in (deque, list) or not window:
+        return None
+    alike = [*takewhile(lambda result: result is window[-1], reversed(window))]
+    return (getattr(window, "maxlen", None) or len(window)) - len(alike)
+
+
 def _number(value: Any) -> float | None:
+    if issubclass(type(value), tuple) and len(value):  # such as a ballot
+        value = value[0]
     return round(value, _DIGITS) if type(value) in (int, float) and abs(value) < _MAX_NUMBER else None
 
 
-def observe_comparisons(tree: ast.Module, file: str) -> None:
-    """Change a module after ``rewrite``, which would take the new calls for waits."""
+@contextmanager
+def observing_comparisons(tree: ast.Module, file: str) -> Iterator[None]:
+    """Change a module at the end of a block that may ``rewrite`` it, which would take the new calls for waits."""
+    nodes: list[ast.AST] = [tree]
+    for node in nodes:  # the list grows during the loop
+        nodes += filterfalse(_only_prints, ast.iter_child_nodes(node))
+    windows = [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("any", "all")]
+    yield
+
     observer = _Observer(file)
-    for node in [*ast.walk(tree)]:
+    for node in nodes:
         observer.observe(node)
+    for call in windows:
+        observer.observe_window(call)
     ast.fix_missing_locations(tree)
+
+
+def _only_prints(node: ast.AST) -> bool:
+    """A line in the log at each hundredth heartbeat is nothing to wait for."""
+    match node:
+        case ast.Expr(ast.Call() as call):
+            return is_output(call)
+        case ast.If(ast.Compare(), body, others):
+            return all(map(_only_prints, body + others))
+    return False
 
 
 class _Observer:
@@ -91,10 +130,18 @@ class _Observer:
                 node.test = self._tested(node.test)
             case ast.UnaryOp(ast.Not()):
                 node.operand = self._tested(node.operand)
-            case ast.BoolOp() if not is_hold(node):
+            case ast.BoolOp():
                 node.values = [*map(self._tested, node.values)]
             case ast.For() if (iterator := iterator_of(node)) is not None:
                 node.body.insert(1, ast.Expr(self._tested(iterator)))
+            case ast.GeneratorExp(_, [first, *_]):  # Python names its iterator ".0"
+                rounds = self._tested(ast.copy_location(ast.Name(".0", ast.Load()), node))
+                first.ifs.insert(0, ast.Compare(rounds, [ast.IsNot()], [ast.Constant(None)]))
+
+    def observe_window(self, call: ast.Call) -> None:
+        match call.args:
+            case [window] if not isinstance(window, ast.Starred):
+                call.args = [_call("tested", window, self._site(call), True)]
 
     def _compared(self, operands: list[ast.expr], relations: list[str]) -> list[ast.expr]:
         sites = [*map(self._site, operands)]

@@ -16,7 +16,7 @@ import inspect
 import linecache
 import sys
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import cache, lru_cache
 from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
@@ -56,7 +56,8 @@ def showing_comparisons(namespaces: Iterable[dict[str, Any]]) -> Iterator[None]:
     originals: dict[FunctionType, CodeType] = {}
     try:
         for namespace in namespaces:
-            if not (file := namespace.get("__file__") or "<unknown>").startswith((*LIBRARY_DIRS, "<")):
+            file = namespace.get("__file__")
+            if file and not file.startswith(LIBRARY_DIRS) and not is_checker_file(file):
                 originals |= _rewrite_functions(namespace, file, shows_comparisons=True)
         yield
     finally:
@@ -71,7 +72,8 @@ def _rewrite_functions(
     from conclave.systems.actors.comparisons import compared, tested
     from conclave.systems.actors.rewriting import HELPERS, HIDDEN
 
-    old, new = _versions(file, "".join(linecache.getlines(file, namespace)), shows_comparisons)
+    source = "".join(linecache.getlines(file, namespace))
+    old = _compiled(file, source, holds_values=False, shows_comparisons=False)
     helpers = HELPERS | {"is_alive": lambda: True, "fatal": tuple, "compared": compared, "tested": tested}
     for name, helper in helpers.items():
         namespace.setdefault(HIDDEN + name, helper)
@@ -82,6 +84,8 @@ def _rewrite_functions(
         key = code.co_qualname, code.co_firstlineno
         is_same = old.get(key) == [code] or "@pytest_ar" in code.co_names  # not edited since
         is_same |= shows_comparisons and id(code) in _rewritten
+        holds_values = not shows_comparisons or _REFLECTION.isdisjoint(code.co_names)  # locals() would show them
+        new = _compiled(file, source, holds_values=holds_values, shows_comparisons=shows_comparisons)
         if is_same and [one.co_freevars for one in new.get(key, ())] == [code.co_freevars]:
             replaced[function] = code
             function.__code__ = new[key][0]
@@ -89,16 +93,20 @@ def _rewrite_functions(
 
 
 @cache
-def _versions(file: str, source: str, shows_comparisons: bool) -> list[dict[tuple[str, int], list[CodeType]]]:
-    from conclave.systems.actors.comparisons import observe_comparisons
+def _compiled(
+    file: str, source: str, *, holds_values: bool, shows_comparisons: bool
+) -> dict[tuple[str, int], list[CodeType]]:
+    from conclave.systems.actors.comparisons import observing_comparisons
     from conclave.systems.actors.rewriting import rewrite
 
-    rewritten = rewrite(ast.parse(source), is_library=False)
-    if shows_comparisons:
-        observe_comparisons(rewritten, file)
-    old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in (ast.parse(source), rewritten))
-    _rewritten.update({id(code): code for codes in new.values() for code in codes})
-    return [old, new]
+    tree = ast.parse(source)
+    with observing_comparisons(tree, file) if shows_comparisons else nullcontext():
+        if holds_values:
+            rewrite(tree, is_library=False)
+    by_place = _codes_in(compile(tree, file, "exec", dont_inherit=True))
+    if holds_values:
+        _rewritten.update({id(code): code for codes in by_place.values() for code in codes})
+    return by_place
 
 
 def _codes_in(module: CodeType) -> dict[tuple[str, int], list[CodeType]]:

@@ -46,12 +46,6 @@ def rewrite(tree: ast.Module, is_library: bool) -> ast.Module:
     return tree
 
 
-def is_hold(node: ast.BoolOp) -> bool:
-    """Return whether ``rewrite`` has added an expression, to hold a pending value."""
-    last = node.values[-1]
-    return isinstance(last, ast.Subscript) and getattr(last.value, "id", "") == HELD
-
-
 def iterator_of(loop: ast.For) -> ast.expr | None:
     """Return an expression for the iterator of a rewritten loop, which is valid after the body's first statement."""
     match loop.body[0]:
@@ -370,7 +364,7 @@ class _Scope:
     def _function_call(self, node: ast.Call) -> None:
         function = node.func
         name = getattr(function, "id", "") or getattr(function, "attr", "")
-        shown = [k for k, argument in enumerate(node.args) if _only_formats(argument)] if _is_output(node) else []
+        shown = [k for k, argument in enumerate(node.args) if _only_formats(argument)] if is_output(node) else []
 
         self._children(node)
         for k in shown:
@@ -417,7 +411,7 @@ class _Scope:
             self._leave(scope)
 
 
-def _is_output(call: ast.Call) -> bool:
+def is_output(call: ast.Call) -> bool:
     if getattr(call.func, "id", "") == "print":
         return all(keyword.arg != "file" or "sys.std" in ast.unparse(keyword.value) for keyword in call.keywords)
     return getattr(call.func, "attr", "") in _LEVELS and bool(_LOGGER.search(ast.unparse(call.func)))

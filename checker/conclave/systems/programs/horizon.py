@@ -4,12 +4,13 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
+from conclave.base.numerals import plural
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, too_early, withhold
+from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, too_early, withhold
 from conclave.systems.actors.thresholds import time_to_threshold
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
@@ -34,6 +35,11 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
 
     assert isinstance(result.model, ProgramSystem)
     ticks, position = time_to_threshold(result.model._tables.behavior, world.horizon - 1)
+    if (needed := last_tick_for(ticks)) > max(MAX_EXTENDED_TICK, world.horizon - 1):  # a coarser tick shortens no count
+        stop = ends_too_early(world, world.longest_duration())
+        remedy = f"let that count end sooner, give last_tick={needed}"
+        return withhold(result, stop or too_early(world.horizon - 1, plural(ticks, "tick"), position, remedy))
+
     world.compared.note_duration(Duration(ticks * world.tick, position))
     stop = ends_too_early(world, world.longest_duration())
     if stop is None:
