@@ -170,3 +170,21 @@ def test_a_bound_on_terms_hides_no_near_ties(step: str, right: str, disk: int) -
     require(answer(question).verdicts["termination"] == right, f"termination is not {right}", question)
     limited = question.given(leader_within=400).about("leader within")
     require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)
+
+
+BOUNDED = "within(self.term < 2); self.term += 1"
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("term", some([4, 3, 7], 1))
+def test_ties_that_end_beyond_the_bound_count_for_the_limit(term: int) -> None:
+    source = SLOW_DISK.format(disk=0, lost=BOUNDED).replace("if not all(", f"if self.term >= {term} or not all(")
+    question = Question(source).given(leader_within=500).about("leader within")
+    require(answer(question).verdicts["leader within"] != HOLDS, "leader within holds", question)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(("disk", "right"), [("50 * (m.term >= 4)", UNKNOWN), ("50 * (m.term == 0)", HOLDS)])
+def test_near_ties_are_found_beyond_a_bound_that_no_counter_replaces(disk: str, right: str) -> None:
+    question = Question(SLOW_DISK.format(disk=f"lambda m, i: {disk}", lost=BOUNDED)).about("termination")
+    require(answer(question).verdicts["termination"] == right, f"termination is not {right}", question)

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from copy import copy
 from dataclasses import replace
+from itertools import chain
 from math import ceil
 
 from conclave.base.deadline import Cause
@@ -15,13 +16,12 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
-from conclave.checking.beyond.widening import widened_copies
 from conclave.checking.decision import decide
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
-from conclave.checking.further.wider_horizons import repeat_without_bounds
+from conclave.checking.further.wider_horizons import beyond_within, repeat_without_bounds
 from conclave.checking.questions import uses_zones
-from conclave.language.data.lifted_bounds import COUNTED
+from conclave.language.data.lifted_bounds import COUNTED, is_widened
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.expansion import ONLY_UNTIED
@@ -29,7 +29,6 @@ from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import bound_timers
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
 from conclave.semantics.results.safeguards import Safeguard
@@ -67,7 +66,8 @@ def near_ties(check: Check) -> Iterator[Evidence]:
         coarse = check.explore(model, [NO_STARVED_TIMEOUT.name]).failover
     finer = None if found is None else _finer_figure(found, coarse, timing_of(model).resolution)
     if coarse is not None and coarse.excludes_ties:
-        yield Figure(finer or replace(coarse, is_exact=False))
+        is_exact = coarse.is_exact and finer is not None and finer.is_exact
+        yield Figure(replace(finer or coarse, is_exact=is_exact))
 
     if has_limit and not _keeps_limit(coarse, finer, exact(model.parameters[LEADER_WITHIN])):
         cause = next((verdict.cause for verdict in verdicts if verdict.lacked_resources), None)
@@ -84,8 +84,17 @@ def near_ties(check: Check) -> Iterator[Evidence]:
 
 
 def _undecided(found: Run | None, names: list[str]) -> list[str]:
-    decided = () if found is None else [v.property for v in found.verdicts if v.is_proof or v.trace is not None]
+    decided = () if found is None else [v.property for v in found.verdicts if _is_answer(found, v)]
     return [name for name in names if name not in decided]
+
+
+def _is_answer(found: Run, verdict: Verdict) -> bool:
+    """Zones doubt each run that reaches a bound, even by ties. Ticks doubt only those that may be no accident."""
+    return verdict.outcome is not Outcome.UNKNOWN or (verdict.trace is not None and not _has_zones(found))
+
+
+def _has_zones(found: Run) -> bool:
+    return found.figures is not None and found.figures.has_zones
 
 
 def _evidence_from(check: Check, found: Run | None, names: list[str]) -> Iterator[Evidence]:
@@ -94,7 +103,8 @@ def _evidence_from(check: Check, found: Run | None, names: list[str]) -> Iterato
     verdicts = [*map(found.verdict, names)]
     yield from if_cut_short(found)
     yield from (_doubt(verdict, found) for verdict in verdicts if verdict.lacked_resources or found.interrupted)
-    if not _is_counted(found.model):
+    verdicts = [verdict for verdict in verdicts if _is_answer(found, verdict)]
+    if COUNTED not in size_overrides(found.model) and not is_widened(found.model):
         yield from (Answer(verdict, Carries.RUNS | Carries.DOUBTS) for verdict in verdicts)
         return
 
@@ -106,7 +116,7 @@ def _evidence_from(check: Check, found: Run | None, names: list[str]) -> Iterato
         yield from repeated
         # That reports only the runs that pass a bound.
         if within := found.violated.keys() - decide(doubted, repeated).violated.keys() - {NO_STARVED_TIMEOUT.name}:
-            bounded = _explore(check, finer, sorted(within), found.figures is not None and found.figures.has_zones)
+            bounded = _explore(check, finer, sorted(within), _has_zones(found))
             yield from (Answer(verdict, Carries.RUNS) for verdict in bounded.verdicts)
 
 
@@ -146,7 +156,7 @@ def _finer_figure(found: Run, coarse: Failover | None, tick: float) -> Failover 
         return coarse
     longest = ceil(exact(finer.time) / tick) * tick
     # Each near tie loses one part of the tick. With few parts, these may add up to a whole one.
-    is_exact = finer.is_exact and found.figures is not None and found.figures.has_zones
+    is_exact = finer.is_exact and _has_zones(found)
     return replace(finer, time=longest, is_exact=is_exact, explanation=_APPROACHED if longest > finer.time else "")
 
 
@@ -155,7 +165,7 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
-    for model in _with_counters(check):
+    for model in chain(beyond_within(check), [check.result.model]):
         with suppress(ModelMistake, UsageError):  # the compiler may refuse the copy, or so many ticks
             has_zones = prefers_zones and _allows_zones(check, model, names)
             tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
@@ -173,21 +183,6 @@ def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> R
     finer.request = replace(check.request, prefers_zones=has_zones)
     max_states = max(_MIN_STATES, 4 * figures.states if figures else 0)
     return finer.explore(resized(model, {ONLY_UNTIED: 1}), names, max_states)
-
-
-def _with_counters(check: Check) -> Iterator[Model]:
-    """Yield the best copy first. A bound on the terms would cut off the loops in which votes split."""
-    result = check.result
-    has_bound = any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits)
-    if result.counted is not None and result.counted.is_complete:
-        yield result.counted.model
-    elif has_bound and not check.request.is_bounded:
-        yield from filter(_is_counted, widened_copies(result, 1))
-    yield result.model
-
-
-def _is_counted(model: Model) -> bool:
-    return COUNTED in size_overrides(model)
 
 
 def _with_tick(model: Model, tick: float) -> Model:

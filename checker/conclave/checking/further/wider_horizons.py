@@ -28,8 +28,11 @@ from conclave.checking.timing.variety import (
     stores_number,
     variety_in,
 )
-from conclave.language.data.lifted_bounds import ceilings_of, widening_of
+from conclave.language.data.lifted_bounds import COUNTED, ceilings_of, widening_of
+from conclave.language.data.sizes import size_overrides
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
@@ -54,6 +57,8 @@ def wider_horizons(check: Check) -> Iterator[Evidence]:
     earlier = result
     growing = names
     while (found := search_wider(check, earlier, names, _stride(earlier))) is not None:
+        if found.is_complete:
+            check.widest = found
         yield from if_cut_short(found)
         yield from _without_proof(check, found, [name for name in names if _is_lost(found, name)])
         names = [name for name in names if _is_open(found, name)]
@@ -80,6 +85,18 @@ def search_wider(check: Check, earlier: Run, names: list[str], factor: int) -> R
         with suppress(ModelMistake):
             return check.explore(model, [*names, *with_figure], limit_after(check.result, _MIN_STATES))
     return None
+
+
+def beyond_within(check: Check) -> Iterator[Model]:
+    """Yield the copies in which a ``within`` ends split votes as late as possible, the best first."""
+    result = check.result
+    has_bound = any(one.kind is LimitKind.WITHIN for verdict in result.verdicts for one in verdict.limits)
+    if result.counted is not None and result.counted.is_complete:
+        yield result.counted.model
+    elif has_bound and not check.request.is_bounded:
+        yield from (model for model in widened_copies(result, 1) if COUNTED in size_overrides(model))
+        if check.widest is not None:
+            yield check.widest.model
 
 
 def _in_question(check: Check) -> list[str]:
