@@ -5,6 +5,7 @@ search is repeated with twice the stall while the memory of a process holds some
 situation is new.
 """
 
+from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause
@@ -13,7 +14,7 @@ from conclave.checking.asking.follow_up import FEW_SITUATIONS, FEW_STATES_FOR_ST
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
-from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Variant, if_cut_short
+from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, Variant, if_cut_short
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.checking.timing.variety import has_grown, variety_in
@@ -21,6 +22,7 @@ from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, StallTest, Stop
 
@@ -58,7 +60,7 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
     is_counting = test.extremes > 0
     for _ in range(_MAX_DOUBLINGS):
         if not is_counting and not (test.situations > earlier.situations and _is_small(check, found, test)):
-            return []
+            return _figure(check.result, found, test)
         shorter = found
         timing = timing_of(found.model)
         doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
@@ -80,13 +82,25 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         further = _test_of(found)
         if further is None or not found.is_complete:
             is_open = found.interrupted or found.lacked_resources or is_counting
-            return _untested(check, names, found) if is_open else []
+            return _untested(check, names, found) if is_open else _figure(check.result, shorter, test)
         # At a horizon, the extremes include counters, which may take fewer values while a count takes more.
         is_at_horizon = variety_in(shorter).situations > 0
         is_counting = further.extremes > test.extremes or (is_at_horizon and has_grown(shorter, found))
+        is_counting |= TIME_LIMIT in names and _has_longer_outage(shorter, found)
         earlier = test
         test = further
-    return _untested(check, names, found) if is_counting else []
+    return _untested(check, names, found) if is_counting else _figure(check.result, found, test)
+
+
+def _has_longer_outage(shorter: Run, longer: Run) -> bool:
+    return bool(shorter.failover and longer.failover and shorter.failover.time != longer.failover.time)
+
+
+def _figure(result: Run, longest: Run, test: StallTest) -> list[Evidence]:
+    """A time without a leader that may grow with the stall is not exact."""
+    if result.failover is None or not (test.has_backlog or _has_longer_outage(result, longest)):
+        return []
+    return [Figure(replace(result.failover, is_exact=False))]
 
 
 def _with_room(check: Check, names: list[str], found: Run) -> Run:

@@ -92,11 +92,13 @@ class StallTest(NamedTuple):
     missing: the time by which a count outlasts it.
     situations: how many states there are, apart from their times and messages.
     extremes: how many contents the memories of processes have only after faults, plus the situations of a long count.
+    has_backlog: whether a process may take time to work off the messages of a stall.
     """
 
     missing: int = 0
     situations: int = 0
     extremes: int = 0
+    has_backlog: bool = False
 
 
 class Variety(NamedTuple):

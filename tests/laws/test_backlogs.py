@@ -1,0 +1,75 @@
+"""The default stall is long enough for the messages that pile up in it to keep a node busy beyond its timers."""
+
+from random import Random
+
+import pytest
+
+from tests.laws.question import VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.random_cases import some
+
+pytestmark = pytest.mark.soundness
+
+STANDBY = """
+from conclave import Election, Map, Network, Param, receive, restart_timer, timeout, when
+
+N = Election.Node
+
+
+class M(Election):
+    n = Param(2)
+    leads = Map(N, bool, initial=[True, False])
+    busy = Map(N, bool)
+    net = Network(N, carries=None)
+
+    @timeout(i=N, after={period})
+    def ship(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+
+    @receive(net)
+    def on_record(self, i, sender, record):
+        when(not self.busy[i])
+        self.busy[i] = True
+
+    @timeout(i=N, after={write})
+    def written(self, i):
+        when(self.busy[i])
+        self.busy[i] = False
+
+    @timeout(i=N, after={write})
+    def probe(self, i):
+        when(i == 1 and not self.busy[i] and self.is_alive(0))
+        restart_timer(self.promote, i)
+
+    @timeout(i=N, after={patience})
+    def promote(self, i):
+        when(not self.leads[i] and {condition})
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+
+def standby(seed: int, condition: str) -> Question:
+    random = Random(seed)
+    write = random.choice([1, 5, 20])
+    period = write * random.randint(4, 6)
+    patience = period * random.randint(2, 3)
+    return Question(STANDBY.format(write=write, period=period, patience=patience, condition=condition))
+
+
+@pytest.mark.parametrize("seed", some(range(6), 1))
+def test_a_backlog_starves_a_watchdog(seed: int) -> None:
+    question = standby(seed, "True").about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+@pytest.mark.parametrize("seed", some(range(6), 1))
+def test_a_takeover_that_waits_for_a_backlog_has_no_longest_time(seed: int) -> None:
+    question = standby(seed, "self.suspects(i, 0) and not self.busy[i]").given(crashes=1)
+    figure = answer(question).figure
+    require(not figure.is_exact, "the figure is exact", question)
+    limited = question.given(leader_within=figure.time).about("leader within")
+    require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)
