@@ -143,6 +143,7 @@ SPELLINGS = {
     "loop": {"loop": "for _ in range(K)", "step": "pass", "is_over": "False"},
     "numbered loop": {"loop": "for _ in enumerate(range(K))", "step": "pass", "is_over": "False"},
     "lazy loop": {"loop": "for _ in (k for k in range(K))", "step": "pass", "is_over": "False"},
+    "member": {"is_over": "self.x in (K, 2 * K)"},
     "ballot": {"is_over": "(self.x, self.me) >= (K, 0)"},
     "window": {"start": "deque([True], K)", "step": "self.x.append(False)", "is_over": "not any(self.x)"},
     "shared test": {"is_over": "reached(K, K) and reached(self.x, K)"},
@@ -172,7 +173,12 @@ def test_a_count_that_moves_away_from_its_threshold_leaves_the_proof(election: s
 @pytest.mark.parametrize(
     "habit",
     some(
-        ["if self.x % K == 0: print(self.x)", "assert self.x < 2**16", "assert all(map(str.isidentifier, locals()))"], 1
+        [
+            "if self.me and self.x % K == 0: print(self.x)",
+            "assert self.x < 2**16",
+            "assert all(map(str.isidentifier, locals()))",
+        ],
+        1,
     ),
 )
 def test_a_harmless_habit_leaves_the_proof(habit: str, election: str) -> None:

@@ -18,8 +18,9 @@ Site = tuple[str, int, int]
 """The file and line of an operator or operand, and a number that tells it from others."""
 
 _OPERATORS: dict[type, str] = {ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge", ast.Eq: "eq", ast.NotEq: "ne"}
+_MEMBERSHIP = "in"
 _COUNTABLE = frozenset((list, tuple, deque, set, dict, type(iter([])), type(iter(())), type(iter(range(0)))))
-_MAX_NUMBER = 500_000
+_MAX_NUMBER = 10**9
 """A larger number is a timestamp, or stands for "never"."""
 _DIGITS = 3
 """The clocks of programs overshoot by less."""
@@ -51,9 +52,15 @@ def recording() -> Iterator[set[Comparison]]:
 
 
 def compared(value: Any, site: Site, relation: str = "", left_site: Site | None = None) -> Any:
-    if _recordings:
-        right = _operands[site] = _number(value)
-        left = None if left_site is None else _operands.get(left_site)
+    if not _recordings:
+        return value
+    _operands[site] = _number(value)
+    left = None if left_site is None else _operands.get(left_site)
+    rights = [value]
+    if relation == _MEMBERSHIP:
+        relation = "eq"
+        rights = [*value] if type(value) in (tuple, list, set, frozenset, dict) else []
+    for right in map(_number, rights):
         if left is not None and right is not None:
             _recordings[-1].add(Comparison(site, left, right, getattr(operator, relation)(left, right)))
     return value
@@ -109,7 +116,7 @@ def _only_prints(node: ast.AST) -> bool:
     match node:
         case ast.Expr(ast.Call() as call):
             return is_output(call)
-        case ast.If(ast.Compare(), body, others):
+        case ast.If(_, body, others):
             return all(map(_only_prints, body + others))
     return False
 
@@ -124,6 +131,8 @@ class _Observer:
             case ast.Compare(left, relations, others) if all(type(one) in _OPERATORS for one in relations):
                 names = [_OPERATORS[type(one)] for one in relations]
                 node.left, *node.comparators = self._compared([left, *others], names)
+            case ast.Compare(left, [ast.In() | ast.NotIn()], [choices]):
+                node.left, *node.comparators = self._compared([left, choices], [_MEMBERSHIP])
             case ast.BinOp(left, ast.Mod() | ast.FloorDiv(), right):
                 node.left, node.right = self._compared([left, right], ["ge"])
             case ast.If() | ast.While() | ast.IfExp() | ast.Assert():

@@ -78,7 +78,7 @@ def _goes_on(approach: Approach) -> bool:
 
 def _is_far(behavior: Behavior, approach: Approach) -> bool:
     """A smaller number counts or names nodes."""
-    return approach.distance > behavior.config.n
+    return max(approach.distance, approach.rounds_left) > behavior.config.n
 
 
 def _comparisons(behavior: Behavior) -> list[_Step]:
