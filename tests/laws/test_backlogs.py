@@ -1,10 +1,11 @@
 """The default stall is long enough for the messages that pile up in it to keep a node busy beyond its timers."""
 
+import re
 from random import Random
 
 import pytest
 
-from tests.laws.question import VIOLATED, Question, answer
+from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
 from tests.laws.relations import require
 from tests.random_cases import some
 
@@ -71,5 +72,40 @@ def test_a_takeover_that_waits_for_a_backlog_has_no_longest_time(seed: int) -> N
     question = standby(seed, "self.suspects(i, 0) and not self.busy[i]").given(crashes=1)
     figure = answer(question).figure
     require(not figure.is_exact, "the figure is exact", question)
-    limited = question.given(leader_within=figure.time).about("leader within")
+    limited = question.given(leader_within=3 * figure.time).about("leader within")
     require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)
+
+
+@pytest.mark.parametrize("seed", some(range(6), 1))
+def test_a_backlog_that_delays_nothing_leaves_the_proofs(seed: int) -> None:
+    source = standby(seed, "self.suspects(i, 0)").source
+    question = Question(source).given(crashes=1)
+    found = answer(question)
+    patience = max(map(int, re.findall(r"after=(\d+)", source)))
+    require(found.verdicts["uniqueness"] == HOLDS and found.figure == Figure(patience), "a proof is lost", question)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("batch", some([3, 2, 4], 1))
+def test_a_backlog_that_is_written_in_batches_gets_no_proof(batch: int) -> None:
+    source = standby(batch, "True").source.replace("    net =", "    unwritten = Map(N, int)\n    net =")
+    counted = f"self.unwritten[i] = (self.unwritten[i] + 1) % {batch}; self.busy[i] = self.unwritten[i] == 0"
+    question = Question(source.replace("self.busy[i] = True", counted)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("probe", some([20, 15, 24], 1))
+def test_a_slow_probe_hides_no_backlog(probe: int) -> None:
+    source = STANDBY.replace("{write})\n    def probe", f"{probe})\n    def probe")
+    question = Question(source.format(write=1, period=100, patience=200, condition="True")).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("write", some([5, 4], 1))
+def test_a_limit_that_is_checked_alone_meets_the_backlog(write: int) -> None:
+    source = STANDBY.replace("self.busy[i] = True", "self.busy[i] = True; restart_timer(self.promote, i)")
+    question = Question(source.format(write=write, period=100, patience=200, condition="self.suspects(i, 0)"))
+    limited = question.given(crashes=1, leader_within=5000).about("leader within")
+    require(answer(limited).verdicts["leader within"] != HOLDS, "leader within holds", limited)

@@ -2,7 +2,7 @@
 
 Silent runs (``timing/situations.py``) tell the length of a plain count in any model, but follow one schedule. So the
 search is repeated with twice the stall while the memory of a process holds something new; in a small model, while any
-situation is new.
+situation is new. If messages can pile up before a busy process, a timer that gets further is new, too.
 """
 
 from dataclasses import replace
@@ -15,6 +15,7 @@ from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import carries_over
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, Variant, if_cut_short
+from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import with_more_patience
 from conclave.checking.timing.assumptions import rests_on_timing
 from conclave.checking.timing.variety import has_grown, variety_in
@@ -25,6 +26,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, StallTest, Stop
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 _MAX_STATES = 500_000
 _MAX_DOUBLINGS = 4
@@ -57,21 +59,23 @@ def longer_stall(check: Check) -> Restart | list[Evidence]:
 
 def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Restart | list[Evidence]:
     earlier = StallTest()
-    is_counting = test.extremes > 0
+    is_counting = test.extremes > 0 or test.has_backlog
+    with_figure = [*names, NO_STARVED_TIMEOUT.name] if TIME_LIMIT in names else names
     for _ in range(_MAX_DOUBLINGS):
-        if not is_counting and not (test.situations > earlier.situations and _is_small(check, found, test)):
-            return _figure(check.result, found, test)
+        may_grow = test.situations > earlier.situations or test.has_backlog  # other delays may hide a short backlog
+        if not is_counting and not (may_grow and _is_small(check, found, test)):
+            return _figure(check.result, found)
         shorter = found
         timing = timing_of(found.model)
         doubled = Variant(with_more_patience(found.model, timing.longest_stall * timing.resolution), Carries.RUNS)
         is_worth_waiting = is_counting and not check.result.violated
         try:
-            found = check.explore(doubled.model, names, None if is_worth_waiting else _MAX_STATES)
+            found = check.explore(doubled.model, with_figure, None if is_worth_waiting else _MAX_STATES)
         except ModelMistake:  # its links may be too long to compile
             break
         if is_counting:
             found = _with_room(check, names, found)
-        if any(map(carries_over, doubled.answers(found))):
+        if any(carries_over(one) for one in doubled.answers(found) if one.verdict.property != NO_STARVED_TIMEOUT.name):
             if is_widened(found.model):
                 return _untested(check, names, found)
             return _restart(found.model, check.result, found)
@@ -82,23 +86,27 @@ def _double(check: Check, names: list[str], found: Run, test: StallTest) -> Rest
         further = _test_of(found)
         if further is None or not found.is_complete:
             is_open = found.interrupted or found.lacked_resources or is_counting
-            return _untested(check, names, found) if is_open else _figure(check.result, shorter, test)
+            return _untested(check, names, found) if is_open else _figure(check.result, shorter)
         # At a horizon, the extremes include counters, which may take fewer values while a count takes more.
         is_at_horizon = variety_in(shorter).situations > 0
         is_counting = further.extremes > test.extremes or (is_at_horizon and has_grown(shorter, found))
+        is_counting |= further.waited > test.waited
         is_counting |= TIME_LIMIT in names and _has_longer_outage(shorter, found)
         earlier = test
         test = further
-    return _untested(check, names, found) if is_counting else _figure(check.result, found, test)
+    return _untested(check, names, found) if is_counting else _figure(check.result, found)
 
 
 def _has_longer_outage(shorter: Run, longer: Run) -> bool:
-    return bool(shorter.failover and longer.failover and shorter.failover.time != longer.failover.time)
+    """Without a figure for the shorter stall, only the next search can tell."""
+    old = known_figure(shorter)
+    new = known_figure(longer)
+    return new is not None and (old is None or old.time != new.time)
 
 
-def _figure(result: Run, longest: Run, test: StallTest) -> list[Evidence]:
-    """A time without a leader that may grow with the stall is not exact."""
-    if result.failover is None or not (test.has_backlog or _has_longer_outage(result, longest)):
+def _figure(result: Run, longest: Run) -> list[Evidence]:
+    """A time without a leader that grows with the stall is not exact."""
+    if result.failover is None or not _has_longer_outage(result, longest):
         return []
     return [Figure(replace(result.failover, is_exact=False))]
 

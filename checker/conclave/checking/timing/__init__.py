@@ -7,5 +7,5 @@ as a sum of waits, ``lost_races.py`` compares two such sums, and ``outage_sums.p
 
 ``patience.py`` finds how long a stall has to last, and ``situations.py`` tests that on the states of a search.
 ``outrun_timers.py`` finds the bounds that stop time, and ``variety.py`` tells whether a wider one adds behavior.
-``memories.py`` names the cells in which a process may count, and ``backlogs.py`` says whether a link can.
+``memories.py`` names the cells in which a process may count.
 """

@@ -124,6 +124,18 @@ class TimerProgress:
                 if is_used_up.any() and not is_leaderless[is_used_up].any():
                     yield step, ""
 
+    def total_wait(self) -> int:
+        """Add up how far each timer gets under each set of faults and flags."""
+        timers = [waited for (name, _), waited in self._timers().items() if name in self._timing.waits]
+        values = self._evaluate([[*self._faults(), *map(self._flag, self._scalars())], *timers])
+        situation = reduce(_numbered_pairs, next(values))
+        total = 0
+        for waited in chain.from_iterable(np.sort(group, axis=0) for group in values):
+            longest = np.zeros(situation.max() + 1, np.int64)
+            np.maximum.at(longest, situation, waited)
+            total += int(longest.sum())
+        return total
+
     def _is_campaign(self, method: str) -> bool:
         """A random timeout whose only number is the term is periodic if elections never end, but is no heartbeat."""
         system = self._system

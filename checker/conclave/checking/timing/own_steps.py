@@ -10,6 +10,7 @@ from conclave.language.data.types import IntType, MapType, Plain, Type
 from conclave.language.diagnostics.warnings import with_own_warnings
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.dead_counters import all_predicates
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -39,6 +40,14 @@ def read_in_silence(system: TransitionSystem) -> dict[Plain, set[int]]:
             own = step.untimed or step
             read[process_of(system, step)] |= cells_in([own.guard, *own.own_updates.values()])
     return {process: cells.union(read.get(None, ())) for process, cells in read.items()}
+
+
+def may_have_backlog(system: TransitionSystem) -> bool:
+    """Return whether a receipt may make the next message wait. A long stall then keeps its process busy for long."""
+    receipts = [step for step in own_steps(system) if system.rules[step.rule].network is not None]
+    read = cells_in([(step.untimed or step).guard for step in receipts])
+    gates = {system.cells[cell].variable for step in receipts for cell in step.own_updates if cell in read}
+    return bool(gates - system.model.networks.keys() - timing_of(system.model).variables.keys())
 
 
 def counts_of(system: TransitionSystem) -> set[str]:

@@ -9,7 +9,6 @@ Of many situations, enough are taken to cover each pair of values.
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from itertools import combinations_with_replacement
-from math import ceil
 from typing import NamedTuple
 
 import numpy as np
@@ -18,9 +17,15 @@ from numpy.typing import NDArray
 from conclave.base.deadline import check_deadlines
 from conclave.checking.asking.follow_up import FEW_STATES_FOR_STALLS
 from conclave.checking.knowledge.owners import holds_nodes
-from conclave.checking.timing.backlogs import backlog_factor
 from conclave.checking.timing.memories import memories
-from conclave.checking.timing.own_steps import counts_of, entry_type, own_steps, read_in_silence, request_numbers
+from conclave.checking.timing.own_steps import (
+    counts_of,
+    entry_type,
+    may_have_backlog,
+    own_steps,
+    read_in_silence,
+    request_numbers,
+)
 from conclave.checking.timing.patience import Starts, patience_in
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.handover import level_blocks
@@ -76,8 +81,8 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     memory = {cell for cell in written if not holds_nodes(model, system.cells[cell].variable)}
     bits = sum(mask.bit_count() for mask in reached.layout.masks(memory))
     are_separate = all(len(memory.intersection(step.updates)) <= 1 for step in own_steps(system))
-    backlog = backlog_factor(system, lasting)
-    if bits <= len(memory) <= len(parties(model)) and are_separate and not backlog:
+    has_backlog = may_have_backlog(system)
+    if bits <= len(memory) <= len(parties(model)) and are_separate and not has_backlog:
         return StallTest()  # names of nodes and one flag for each cannot count
 
     budget = {cell for cell in system.variable_cells if system.cells[cell].variable == SLOW_LINKS_LEFT}
@@ -92,11 +97,7 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
 
     alone = {process: View(reached, read).examples(states) for process, read in reads.items()}
     together = whole.examples(states) if counts else []
-    patience = patience_in(model, Starts(alone, together, counts))
-    if backlog > 1:
-        longest = max(*timing.waits.values(), timing.leader_within or 0) + patience / timing.resolution
-        patience = ceil(backlog * longest) * timing.resolution
-    missing = patience - size_overrides(model).get(PATIENCE, 0)
+    missing = patience_in(model, Starts(alone, together, counts)) - size_overrides(model).get(PATIENCE, 0)
 
     extremes = _count_extremes(reached, states, written, faults)
     places = reached.layout.places
@@ -104,7 +105,7 @@ def examine_stall(model: Model, reached: ReachedStates) -> StallTest:
     # More values than a count of votes has. It may take all without a fault, but in a phase in which it is harmless.
     if any(int(np.ptp(values_of(states, field))) > len(parties(model)) for field in fields):
         extremes += len(states)
-    return StallTest(max(missing, 0), len(states), extremes, has_backlog=backlog > 0)
+    return StallTest(max(missing, 0), len(states), extremes, has_backlog)
 
 
 def _count_extremes(reached: ReachedStates, states: Words, written: set[int], faults: set[int]) -> int:

@@ -93,12 +93,14 @@ class StallTest(NamedTuple):
     situations: how many states there are, apart from their times and messages.
     extremes: how many contents the memories of processes have only after faults, plus the situations of a long count.
     has_backlog: whether a process may take time to work off the messages of a stall.
+    waited: if so, how far the timers get, added up over the situations.
     """
 
     missing: int = 0
     situations: int = 0
     extremes: int = 0
     has_backlog: bool = False
+    waited: int = 0
 
 
 class Variety(NamedTuple):

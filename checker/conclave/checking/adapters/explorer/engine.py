@@ -279,7 +279,12 @@ def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
         return None
     from conclave.checking.timing.situations import ReachedStates, examine_stall
 
-    return examine_stall(exploration.model, ReachedStates.of(exploration))
+    test = examine_stall(exploration.model, ReachedStates.of(exploration))
+    if not test.has_backlog or not exploration.is_complete:
+        return test
+    from conclave.checking.timing.outrun_timers import TimerProgress
+
+    return test._replace(waited=TimerProgress.of(exploration).total_wait())
 
 
 def _variety(exploration: Exploration, result: Run) -> Variety | None:

@@ -254,6 +254,8 @@ class _ZoneCheck:
         zones = ZoneGraph(self._search)
         audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
         self._examine_states()
+        if self._stall_test is not None and self._stall_test.has_backlog:
+            self._stall_test = self._stall_test._replace(waited=ZoneProgress(zones, self._model).total_wait())
         runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
         builder = self._builder
         no_error = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
