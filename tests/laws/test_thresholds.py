@@ -144,6 +144,8 @@ SPELLINGS = {
     "numbered loop": {"loop": "for _ in enumerate(range(K))", "step": "pass", "is_over": "False"},
     "lazy loop": {"loop": "for _ in (k for k in range(K))", "step": "pass", "is_over": "False"},
     "member": {"is_over": "self.x in (K, 2 * K)"},
+    "range": {"is_over": "self.x not in range(K)"},
+    "nanoseconds": {"step": "self.x += 10**9", "is_over": "self.x >= K * 10**9"},
     "ballot": {"is_over": "(self.x, self.me) >= (K, 0)"},
     "window": {"start": "deque([True], K)", "step": "self.x.append(False)", "is_over": "not any(self.x)"},
     "shared test": {"is_over": "reached(K, K) and reached(self.x, K)"},

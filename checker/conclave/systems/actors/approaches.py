@@ -21,7 +21,7 @@ class Approach(NamedTuple):
 
     gaps: the distance of its operands at each age at which they are closer than ever.
     is_repeated: whether it occurs at several ages.
-    is_one_of_many: whether the same operator has the other result with other numbers.
+    is_one_of_many: whether the same operator may have the other result with other numbers.
     """
 
     position: Position
@@ -63,7 +63,6 @@ def approaches_in(observations: Iterable[Observation]) -> Iterator[Approach]:
 def _of_operator(position: Position, uses: set[Observation]) -> Iterator[Approach]:
     if _has_one_result(uses):
         yield _approach(position, uses, is_one_of_many=False)
-        return
 
     by_threshold = defaultdict[tuple[str, float], set[Observation]](set)
     for age, comparison in uses:

@@ -20,8 +20,8 @@ Site = tuple[str, int, int]
 _OPERATORS: dict[type, str] = {ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge", ast.Eq: "eq", ast.NotEq: "ne"}
 _MEMBERSHIP = "in"
 _COUNTABLE = frozenset((list, tuple, deque, set, dict, type(iter([])), type(iter(())), type(iter(range(0)))))
-_MAX_NUMBER = 10**9
-"""A larger number is a timestamp, or stands for "never"."""
+_MAX_NUMBER = 1e30
+"""Keeps out infinity, and integers that fit no float."""
 _DIGITS = 3
 """The clocks of programs overshoot by less."""
 
@@ -59,11 +59,17 @@ def compared(value: Any, site: Site, relation: str = "", left_site: Site | None 
     rights = [value]
     if relation == _MEMBERSHIP:
         relation = "eq"
-        rights = [*value] if type(value) in (tuple, list, set, frozenset, dict) else []
+        rights = _thresholds_of(value)
     for right in map(_number, rights):
         if left is not None and right is not None:
             _recordings[-1].add(Comparison(site, left, right, getattr(operator, relation)(left, right)))
     return value
+
+
+def _thresholds_of(collection: Any) -> list[Any]:
+    if type(collection) is range:
+        return [collection.start, collection.stop]
+    return [*collection] if type(collection) in (tuple, list, set, frozenset, dict) else []
 
 
 def tested(value: Any, site: Site, is_window: bool = False) -> Any:
