@@ -5,6 +5,9 @@ from random import Random
 
 import pytest
 
+from conclave.checking.timing.own_steps import may_have_backlog
+from conclave.models.raft_timed import RaftTimed
+from conclave.semantics.compiler.compile import compile_model
 from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
 from tests.laws.relations import require
 from tests.random_cases import some
@@ -109,3 +112,26 @@ def test_a_limit_that_is_checked_alone_meets_the_backlog(write: int) -> None:
     question = Question(source.format(write=write, period=100, patience=200, condition="self.suspects(i, 0)"))
     limited = question.given(crashes=1, leader_within=5000).about("leader within")
     require(answer(limited).verdicts["leader within"] != HOLDS, "leader within holds", limited)
+
+
+FLUSH = """self.dirty[i] = True
+
+    dirty = Map(N, bool)
+
+    @rule(i=N, prompt=True)
+    def flush(self, i):
+        when(self.dirty[i])
+        self.dirty[i] = False
+        self.busy[i] = True"""
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("seed", some(range(4), 1))
+def test_another_step_may_begin_the_work(seed: int) -> None:
+    source = "from conclave import rule" + standby(seed, "True").source.replace("self.busy[i] = True", FLUSH)
+    question = Question(source).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+def test_a_bound_on_terms_is_not_taken_for_a_backlog() -> None:
+    assert not may_have_backlog(compile_model(RaftTimed(), []))

@@ -43,10 +43,10 @@ def read_in_silence(system: TransitionSystem) -> dict[Plain, set[int]]:
 
 
 def may_have_backlog(system: TransitionSystem) -> bool:
-    """Return whether a receipt may make the next message wait. A long stall then keeps its process busy for long."""
-    receipts = [step for step in own_steps(system) if system.rules[step.rule].network is not None]
-    read = cells_in([(step.untimed or step).guard for step in receipts])
-    gates = {system.cells[cell].variable for step in receipts for cell in step.own_updates if cell in read}
+    """Return whether a process may let a message wait. A long stall may then keep it busy for long."""
+    steps = [*own_steps(system)]
+    read = cells_in([one for step in steps if system.rules[step.rule].network is not None for one in step.conditions])
+    gates = {system.cells[cell].variable for step in steps for cell in step.own_updates if cell in read}
     return bool(gates - system.model.networks.keys() - timing_of(system.model).variables.keys())
 
 
