@@ -188,3 +188,11 @@ def test_ties_that_end_beyond_the_bound_count_for_the_limit(term: int) -> None:
 def test_near_ties_are_found_beyond_a_bound_that_no_counter_replaces(disk: str, right: str) -> None:
     question = Question(SLOW_DISK.format(disk=f"lambda m, i: {disk}", lost=BOUNDED)).about("termination")
     require(answer(question).verdicts["termination"] == right, f"termination is not {right}", question)
+
+
+@pytest.mark.parametrize("probes", some([2, 3], 1))
+def test_an_unused_timer_hides_no_long_outage(probes: int) -> None:
+    source = "from conclave import Timer" + PROBES.format(shortest=1, longest=3, probes=probes)
+    question = Question(source + "\n    unused = Timer(most=1)\n").given(leader_within=3 * probes - 1)
+    found = answer(question)
+    require(found.verdicts["leader within"] != HOLDS and not found.figure.is_exact, "ticks are trusted", question)

@@ -14,6 +14,8 @@ from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.partitions import Topology
+from conclave.language.party import PartyType
+from conclave.language.rules import RuleKind
 
 _LINK_METHODS = ("reaches", "has_link", "heal", "can_hear")
 _LINK_STATE = ("break_link", "broken", "cut_for_good", "broken_for_good")
@@ -221,9 +223,21 @@ def claims_every_topology(m: Election) -> bool:
     return m.links == Topology.ANY and not m.__needs_links__()
 
 
+def _uses_parties(m: Election) -> bool:
+    """A party that is only declared takes no step, gets no message, and is never asked for."""
+    parties = m.declared_parties
+    if not parties:
+        return False
+    if any(party.actor is not None for party in parties.values()):
+        return True
+    types = [one.type for rule in m.rules if rule.kind is not RuleKind.FAULT for one in rule.parameters]
+    types += [group for links in m.networks.values() for group in links.groups or (links.node,)]
+    return any(isinstance(typ, PartyType) for typ in types) or uses_any(type(m), tuple(parties))
+
+
 def leads_over_links(m: Election) -> bool:
     """Return whether a leader needs its own links to its followers: no store and no other node speaks for it."""
-    if m.declared_parties or claims_every_topology(m):
+    if _uses_parties(m) or claims_every_topology(m):
         return False
     notices_cuts = uses_any(type(m), ("suspects", "reaches"))
     return notices_cuts or m.__breaks_links__ or m.__needs_links__()

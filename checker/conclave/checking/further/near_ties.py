@@ -27,7 +27,6 @@ from conclave.language.model import Model
 from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timers import bound_timers
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
@@ -47,8 +46,6 @@ _APPROACHED = "outages come as close to this time as timers can come to a tie"
 def near_ties(check: Check) -> Iterator[Evidence]:
     result = check.result
     model = result.model
-    if any(timer.variable in model.declared_variables for timer in bound_timers(model)):
-        return  # with a Timer, time is discrete
     has_limit = bool(_assuming(check, AssumptionKind.UNTIED_OUTAGES))
     names = _assuming(check, AssumptionKind.TIES_STOP)
     if has_limit:
@@ -166,7 +163,7 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
     for model in chain(beyond_within(check), [check.result.model]):
-        with suppress(ModelMistake, UsageError):  # the compiler may refuse the copy, or so many ticks
+        with suppress(ModelMistake, UsageError):  # the copy may be refused, and a Timer allows no finer tick
             has_zones = prefers_zones and _allows_zones(check, model, names)
             tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
             return _explore(check, _with_tick(model, tick), names, has_zones)
