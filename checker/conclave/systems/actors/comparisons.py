@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from itertools import count, filterfalse, pairwise, takewhile
 from typing import Any, NamedTuple
 
-from conclave.systems.actors.rewriting import HIDDEN, is_output, iterator_of
+from conclave.systems.actors.rewriting import HIDDEN, is_output, iterator_of, unwrapped
 
 Site = tuple[str, int, int]
 """The file and line of an operator or operand, and a number that tells it from others."""
@@ -74,7 +74,7 @@ def _thresholds_of(collection: Any) -> list[Any]:
 
 def tested(value: Any, site: Site, is_window: bool = False) -> Any:
     if _recordings:
-        number = _until_uniform(value) if is_window else _remaining(value)
+        number = _until_uniform(value) if is_window else _remaining(unwrapped(value))
         if number is not None:
             _recordings[-1].add(Comparison(site, number, 0, bool(number)))
     return value

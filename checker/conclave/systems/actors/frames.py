@@ -48,6 +48,12 @@ def expose_pending_values(classes: Iterable[type]) -> None:
         file = namespace.get("__file__")
         if file and not is_checker_file(file) and ("call_blocking" in namespace or not _gc_reveals_stacks()):
             _rewrite_functions(namespace, file)
+            namespace.setdefault("locals", _own_locals)
+
+
+def _own_locals() -> dict[str, Any]:
+    """Like ``locals``, without the variables that the rewriting adds."""
+    return {name: value for name, value in sys._getframe(1).f_locals.items() if name.isidentifier()}
 
 
 @contextmanager
