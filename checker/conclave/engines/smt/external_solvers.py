@@ -46,7 +46,7 @@ def _cvc5_output(script: str, options: Sequence[tuple[str, str]]) -> str:
     """Return cvc5's output for a script with one ``check-sat``."""
     import cvc5
 
-    solver = cvc5.Solver()
+    solver = cvc5.Solver(cvc5.TermManager())
     for option in options:
         solver.setOption(*option)
     parser = cvc5.InputParser(solver)
