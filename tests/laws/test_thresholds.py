@@ -1,4 +1,4 @@
-"""A count that ends far beyond the horizon gets no ✓, however the code tests for its end."""
+"""A count that ends far beyond the horizon gets no ✓, in many spellings of the test for its end."""
 
 import re
 from random import Random
@@ -153,6 +153,11 @@ SPELLINGS = {
 CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]
 
 
+def with_line(election: str, line: str) -> Question:
+    source = re.sub(r"( +){step}", rf"\g<0>\n\1{line}", HEAD + ELECTIONS[election])
+    return Question(source.format(count=1000, **PLAIN | {"is_over": "False"})).about("uniqueness")
+
+
 def counting(election: str, spelling: str, count: int) -> Question:
     source = HEAD + ELECTIONS[election]
     return Question(source.format(count=count, **PLAIN | SPELLINGS[spelling])).about("uniqueness")
@@ -184,8 +189,7 @@ def test_a_count_that_moves_away_from_its_threshold_leaves_the_proof(election: s
     ),
 )
 def test_a_harmless_habit_leaves_the_proof(habit: str, election: str) -> None:
-    source = re.sub(r"( +){step}", rf"\g<0>\n\1{habit}", HEAD + ELECTIONS[election])
-    question = Question(source.format(count=1000, **PLAIN | {"is_over": "False"})).about("uniqueness")
+    question = with_line(election, habit)
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
 
 
@@ -193,4 +197,10 @@ def test_a_harmless_habit_leaves_the_proof(habit: str, election: str) -> None:
 def test_a_threshold_that_is_tested_in_every_other_term_gets_no_proof(count: int) -> None:
     spelling = PLAIN | {"is_over": "self.x % 2 == 0 and self.x == K"}
     question = Question((HEAD + ELECTIONS["terms of an actor"]).format(count=count, **spelling)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("election", some([*ELECTIONS], 1))
+def test_a_takeover_in_the_condition_of_a_log_line_gets_no_proof(election: str) -> None:
+    question = with_line(election, "if self.x == K and not setattr(self, 'leader', self.me): print('took over')")
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)

@@ -9,7 +9,7 @@ A property gets a ✓ if all of these are true:
 4. No question has a doubt: that the proof is due to the horizon, that a bound stops time, that ties go on, that a
    timeout starves, or that time, memory or Ctrl-C has ended the check before the search for starvation was over and
    each variant of point 3 was at least sampled. With ``--disk``, a search for starvation that does not fit into
-   memory leaves an assumption instead. In a large model, near ties count as ties.
+   memory leaves an assumption instead. In a large model, or with a ``Timer``, near ties count as ties.
 
 The ✓ names all that the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
 """

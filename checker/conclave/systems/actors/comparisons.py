@@ -122,8 +122,9 @@ def _only_prints(node: ast.AST) -> bool:
     match node:
         case ast.Expr(ast.Call() as call):
             return is_output(call)
-        case ast.If(_, body, others):
-            return all(map(_only_prints, body + others))
+        case ast.If(test, body, others):
+            may_act = any(isinstance(part, ast.Call | ast.Await | ast.NamedExpr) for part in ast.walk(test))
+            return not may_act and all(map(_only_prints, body + others))
     return False
 
 

@@ -5,6 +5,8 @@ analysis of the bytecode finds the variables that are dead there (``place_of``).
 iterator of a loop, for example, is harder: ``gc`` reveals that of a coroutine in most Pythons, but never that of a
 greenlet. Such code is rewritten to keep its pending values in variables (``rewriting.py``). If a frame may still hide a
 value, ``UnreadableState`` is raised, since a search would take different states for equal.
+
+The same exchange of code lets actors show their comparisons for a while (``showing_comparisons``).
 """
 
 from __future__ import annotations
