@@ -12,6 +12,9 @@ from tests.random_cases import some
 pytestmark = pytest.mark.soundness
 
 HEAD = """
+import itertools
+import operator
+import queue
 import socket
 import time
 from collections import deque
@@ -23,6 +26,12 @@ K = {count}
 
 def reached(value, limit):
     return value >= limit
+
+
+def matches(value):
+    match value:
+        case {count}:
+            return True
 """
 
 REFUSED = """
@@ -130,6 +139,8 @@ ELECTIONS = {
     "terms of a store": CLIENT.replace("NOTE", "self.term += 1"),
     "last tick of a store": CLIENT.replace("NOTE", "self.seen = self.now()"),
 }
+COUNTING_TERMS = ["terms of an actor", "last tick of an actor", "terms of a program"]
+"""Here ``self.x`` keeps in step with the term."""
 
 PLAIN = {"start": "0", "step": "self.x += 1", "is_over": "self.x == K", "loop": "while True"}
 SPELLINGS = {
@@ -149,6 +160,14 @@ SPELLINGS = {
     "ballot": {"is_over": "(self.x, self.me) >= (K, 0)"},
     "window": {"start": "deque([True], K)", "step": "self.x.append(False)", "is_over": "not any(self.x)"},
     "shared test": {"is_over": "reached(K, K) and reached(self.x, K)"},
+    "match": {"is_over": "matches(self.x)"},
+    "table": {"is_over": "{K: True}.get(self.x)"},
+    "function": {"start": "K + 9", "step": "self.x -= 1", "is_over": "operator.eq(self.x, 9)"},
+    "text": {"start": "'n:10'", "step": "self.x = f'n:{int(self.x[2:]) + 1}'", "is_over": "self.x == f'n:{K + 10}'"},
+    "dots": {"start": "''", "step": "self.x += '.'", "is_over": "self.x[K - 1 :]"},
+    "iterator": {"start": "iter(range(K))", "step": "pass", "is_over": "next(self.x, None) is None"},
+    "ticket": {"start": "itertools.count(10)", "step": "pass", "is_over": "operator.eq(next(self.x), K + 10)"},
+    "library": {"start": "queue.Queue(K)", "step": "self.x.put(None)", "is_over": "self.x.full()"},
 }
 CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]
 
@@ -171,12 +190,29 @@ def test_a_long_count_gets_no_proof(election: str, spelling: str) -> None:
 
 
 @pytest.mark.parametrize("election", some([*ELECTIONS], 1))
-def test_a_count_that_moves_away_from_its_threshold_leaves_the_proof(election: str) -> None:
-    question = counting(election, "equal", -1)
+@pytest.mark.parametrize("step", some(["self.x = min(self.x + 1, 2)", "self.x = 1 - self.x", "self.x = self.term"], 1))
+def test_a_number_that_does_not_count_on_leaves_the_proof(step: str, election: str) -> None:
+    source = HEAD + ELECTIONS[election]
+    question = Question(source.format(count=-1, **PLAIN | {"step": step, "is_over": "False"})).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
 
 
-@pytest.mark.parametrize("election", some([*ELECTIONS], 1))
+@pytest.mark.parametrize(
+    "time", some(["self.now() * 1000 + 5", "float(self.now())", "'seen at ' + str(self.now())"], 1)
+)
+def test_a_time_is_no_count(time: str) -> None:
+    question = with_line("last tick of an actor", f"self.seen = {time}")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize(("harmless", "expected"), some([("", UNKNOWN), ("x", HOLDS)], 1))
+def test_a_statistic_has_to_be_declared_harmless(harmless: str, expected: str) -> None:
+    source = HEAD + STANDBY + f"    harmless = {tuple(harmless)}\n"
+    question = Question(source.format(count=-1, **PLAIN)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == expected, f"uniqueness is not {expected}", question)
+
+
+@pytest.mark.parametrize("election", some(COUNTING_TERMS, 1))
 @pytest.mark.parametrize(
     "habit",
     some(

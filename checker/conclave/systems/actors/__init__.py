@@ -11,8 +11,9 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass,
   ``stopped_time.py`` that no bound stops it too soon, and ``horizon.py`` that the last tick is late enough.
-  The last two ask ``silence.py`` what an actor does if it hears nothing for long, and ``thresholds.py`` which counts
-  still go on. ``comparisons.py`` records what the steps compare, and ``approaches.py`` which operands come closer.
+  The last two ask ``silence.py`` what an actor does if it hears nothing for long, and ``counts.py`` which of the
+  numbers in its states (``quantities.py``) still change. For terms and times, they ask ``thresholds.py``:
+  ``comparisons.py`` records what the steps compare, and ``approaches.py`` which operands come closer.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

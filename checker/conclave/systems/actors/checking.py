@@ -95,7 +95,7 @@ class ActorCheck:
             self._confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
-        with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
+        with deferring_interrupts(replace(request, on_progress=None)) as quiet:
             result = withhold_if_time_stops(quiet, result)
         return _reword_reasons(self._audit(request, result))
 
@@ -112,7 +112,7 @@ class ActorCheck:
         watched = replace(
             request, on_verdict=request.on_verdict and on_verdict, on_progress=request.on_progress and on_progress
         )
-        with _deferring_interrupts(watched) as wrapped:
+        with deferring_interrupts(watched) as wrapped:
             return self._call(wrapped, engine)
 
     def _confirm(self, trace: Trace | None) -> None:
@@ -189,7 +189,7 @@ def reject_unsupported(request: Request, engine: str) -> None:
 
 
 @contextmanager
-def _deferring_interrupts(request: Request) -> Iterator[Request]:
+def deferring_interrupts(request: Request) -> Iterator[Request]:
     """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind.
 
     Yield a request that raises it at the next progress report.

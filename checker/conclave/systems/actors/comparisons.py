@@ -1,25 +1,25 @@
 """Records which numbers the user's code compares. The operators only show their operands; Python applies them as usual.
 
-Some comparisons are implicit: a test for truth compares a number or a length with 0, and so does a loop with the number
-of its remaining rounds. A remainder or a quotient changes its course when the dividend reaches the divisor.
+Some comparisons are implicit: a test for truth compares a number with 0, and so does a loop with the number of its
+remaining rounds. A lookup compares with each key. A remainder or a quotient changes its course at the divisor.
 """
 
 import ast
 import operator
-from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
-from itertools import count, filterfalse, pairwise, takewhile
+from itertools import count, filterfalse, pairwise, product
 from typing import Any, NamedTuple
 
-from conclave.systems.actors.rewriting import HIDDEN, is_output, iterator_of, unwrapped
+from conclave.systems.actors.rewriting import HIDDEN, is_output, iterator_of
 
 Site = tuple[str, int, int]
 """The file and line of an operator or operand, and a number that tells it from others."""
 
 _OPERATORS: dict[type, str] = {ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge", ast.Eq: "eq", ast.NotEq: "ne"}
 _MEMBERSHIP = "in"
-_COUNTABLE = frozenset((list, tuple, deque, set, dict, type(iter([])), type(iter(())), type(iter(range(0)))))
+_TABLE = "keys"
+_ITERATORS: tuple[type, ...] = (type(iter([])), type(iter(())), type(iter(range(0))))
 _MAX_NUMBER = 1e30
 """Keeps out infinity, and integers that fit no float."""
 _DIGITS = 3
@@ -38,7 +38,7 @@ class Comparison(NamedTuple):
 
 
 _recordings: list[set[Comparison]] = []
-_operands: dict[Site, float | None] = {}
+_operands: dict[Site | None, list[float | None]] = {}
 
 
 @contextmanager
@@ -54,44 +54,30 @@ def recording() -> Iterator[set[Comparison]]:
 def compared(value: Any, site: Site, relation: str = "", left_site: Site | None = None) -> Any:
     if not _recordings:
         return value
-    _operands[site] = _number(value)
-    left = None if left_site is None else _operands.get(left_site)
-    rights = [value]
-    if relation == _MEMBERSHIP:
-        relation = "eq"
-        rights = _thresholds_of(value)
-    for right in map(_number, rights):
+    _operands[site] = _thresholds_of(value, relation)
+    test = getattr(operator, relation, operator.eq)
+    for left, right in product(_operands.get(left_site, ()), _operands[site]):
         if left is not None and right is not None:
-            _recordings[-1].add(Comparison(site, left, right, getattr(operator, relation)(left, right)))
+            _recordings[-1].add(Comparison(site, left, right, test(left, right)))
     return value
 
 
-def _thresholds_of(collection: Any) -> list[Any]:
-    if type(collection) is range:
-        return [collection.start, collection.stop]
-    return [*collection] if type(collection) in (tuple, list, set, frozenset, dict) else []
+def _thresholds_of(value: Any, relation: str) -> list[float | None]:
+    if relation == _TABLE:
+        return [*map(_number, dict.keys(value))] if issubclass(type(value), dict) else []
+    if relation != _MEMBERSHIP:
+        return [_number(value)]
+    if type(value) is range:
+        return [value.start, value.stop]
+    return [*map(_number, value)] if type(value) in (tuple, list, set, frozenset, dict) else []
 
 
-def tested(value: Any, site: Site, is_window: bool = False) -> Any:
+def tested(value: Any, site: Site) -> Any:
     if _recordings:
-        number = _until_uniform(value) if is_window else _remaining(unwrapped(value))
+        number = operator.length_hint(value) if type(value) in _ITERATORS else _number(value)
         if number is not None:
             _recordings[-1].add(Comparison(site, number, 0, bool(number)))
     return value
-
-
-def _remaining(value: Any) -> float | None:
-    while type(value) in (enumerate, zip):
-        value = next(iter(value.__reduce__()[1]), None)
-    return operator.length_hint(value) if type(value) in _COUNTABLE else _number(value)
-
-
-def _until_uniform(window: Any) -> int | None:
-    """Return how many more results like the last one would fill a window of recent results."""
-    if type(window) not in (deque, list) or not window:
-        return None
-    alike = [*takewhile(lambda result: result is window[-1], reversed(window))]
-    return (getattr(window, "maxlen", None) or len(window)) - len(alike)
 
 
 def _number(value: Any) -> float | None:
@@ -106,14 +92,14 @@ def observing_comparisons(tree: ast.Module, file: str) -> Iterator[None]:
     nodes: list[ast.AST] = [tree]
     for node in nodes:  # the list grows during the loop
         nodes += filterfalse(_only_prints, ast.iter_child_nodes(node))
-    windows = [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("any", "all")]
+    calls = [(node, node.func) for node in nodes if isinstance(node, ast.Call)]
     yield
 
     observer = _Observer(file)
     for node in nodes:
         observer.observe(node)
-    for call in windows:
-        observer.observe_window(call)
+    for call, function in calls:
+        observer.observe_lookup(call, function)
     ast.fix_missing_locations(tree)
 
 
@@ -142,6 +128,11 @@ class _Observer:
                 node.left, *node.comparators = self._compared([left, choices], [_MEMBERSHIP])
             case ast.BinOp(left, ast.Mod() | ast.FloorDiv(), right):
                 node.left, node.right = self._compared([left, right], ["ge"])
+            case ast.Subscript(table, key, ast.Load()) if not isinstance(key, ast.Slice | ast.Tuple | ast.Constant):
+                node.value, node.slice = self._compared([table, key], ["eq"], _TABLE)
+            case ast.Match(subject, cases):
+                both = self._compared([_literals_of(cases, subject), subject], ["eq"], _MEMBERSHIP)
+                node.subject = ast.Subscript(ast.Tuple(both, ast.Load()), ast.Constant(1), ast.Load())
             case ast.If() | ast.While() | ast.IfExp() | ast.Assert():
                 node.test = self._tested(node.test)
             case ast.UnaryOp(ast.Not()):
@@ -150,20 +141,17 @@ class _Observer:
                 node.values = [*map(self._tested, node.values)]
             case ast.For() if (iterator := iterator_of(node)) is not None:
                 node.body.insert(1, ast.Expr(self._tested(iterator)))
-            case ast.GeneratorExp(_, [first, *_]):  # Python names its iterator ".0"
-                rounds = self._tested(ast.copy_location(ast.Name(".0", ast.Load()), node))
-                first.ifs.insert(0, ast.Compare(rounds, [ast.IsNot()], [ast.Constant(None)]))
 
-    def observe_window(self, call: ast.Call) -> None:
-        match call.args:
-            case [window] if not isinstance(window, ast.Starred):
-                call.args = [_call("tested", window, self._site(call), True)]
+    def observe_lookup(self, call: ast.Call, function: ast.expr) -> None:
+        match function, call.args:
+            case ast.Attribute(table, "get") as method, [key, *_] if not isinstance(key, ast.Starred | ast.Constant):
+                method.value, call.args[0] = self._compared([table, key], ["eq"], _TABLE)
 
-    def _compared(self, operands: list[ast.expr], relations: list[str]) -> list[ast.expr]:
+    def _compared(self, operands: list[ast.expr], relations: list[str], first: str = "") -> list[ast.expr]:
         sites = [*map(self._site, operands)]
         rights = zip(operands[1:], relations, pairwise(sites), strict=True)
         calls = [_call("compared", right, site, relation, left) for right, relation, (left, site) in rights]
-        return [_call("compared", operands[0], sites[0]), *calls]
+        return [_call("compared", operands[0], sites[0], first), *calls]
 
     def _tested(self, value: ast.expr) -> ast.expr:
         is_plain = isinstance(value, ast.Compare | ast.BoolOp | ast.UnaryOp | ast.Constant)
@@ -171,6 +159,12 @@ class _Observer:
 
     def _site(self, node: ast.expr) -> Site:
         return self._file, node.lineno, next(self._numbers)
+
+
+def _literals_of(cases: list[ast.match_case], place: ast.expr) -> ast.expr:
+    parts = (part for case in cases for part in ast.walk(case.pattern))
+    literals: Any = tuple(part.value for part in parts if isinstance(part, ast.Constant))
+    return ast.copy_location(ast.Constant(literals), place)
 
 
 def _call(helper: str, value: ast.expr, *details: Any) -> ast.Call:

@@ -8,6 +8,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import bound_anew
+from conclave.systems.actors.counts import counts_at_last_tick
 from conclave.systems.actors.durations import longest_duration
 from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.last_tick import (
@@ -37,10 +38,16 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
         assert isinstance(model, ActorSystem)
         ticks, position = _longest_wait(model)
         needed = last_tick_for(ticks)
+        stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
         if needed <= model.last_tick:
-            return _with_long_runs(request, result, check)
+            counts = counts_at_last_tick(request, model, model.last_tick)
+            if not counts:
+                return _with_long_runs(request, result, check)
+            stop = counts[0].as_stop(model.last_tick)
+            if not counts[0].may_end_soon or "last_tick" in request.model.__given__:
+                return withhold(_with_long_runs(request, result, check), stop)
+            needed = max(count.next_move for count in counts)
         if "last_tick" in request.model.__given__ or needed > MAX_EXTENDED_TICK or result.interrupted:
-            stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
             return withhold(result, stop)
 
         further = check(replace(request, model=bound_anew(request.model, last_tick=needed)), engine)

@@ -11,7 +11,7 @@ import re
 import sys
 import traceback
 import weakref
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
 from contextvars import ContextVar
 from copy import deepcopy
@@ -39,10 +39,11 @@ from conclave.systems.actors.process import (
     InternedMessage,
     MachineView,
 )
+from conclave.systems.actors.quantities import Quantities, Quantity
 from conclave.systems.actors.runtime import WaitKind
 from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.systems.actors.shared_data import SharedData
-from conclave.systems.actors.snapshot import Snapshot, attributes_of
+from conclave.systems.actors.snapshot import BY_IDENTITY, Snapshot, attributes_of
 from conclave.systems.actors.wire import Portability
 
 MAX_OUTCOMES = 256
@@ -174,6 +175,8 @@ class Behavior:
         self.portability = Portability(dict.fromkeys(config.classes))
 
         self.states: dict[Hashable, LocalState] = {}
+        self.first_ticks: dict[LocalState, int] = {}
+        """The earliest time at which a step has led to each state."""
         self.work = 0
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
         self.makes_requests = False
@@ -184,6 +187,8 @@ class Behavior:
         self._messages: dict[Hashable, InternedMessage] = {}
         self._live: dict[LocalState, CheckedProcess] = {}
         self._parts: dict[LocalState, dict[str, str]] = {}
+        self._quantities: dict[LocalState, tuple[Quantity, ...]] = {}
+        self._interned_quantities: dict[Quantity, Quantity] = {}
         self._awaits: dict[Hashable, bool] = {}
         self._steps = 0
         self._checked_at = 0
@@ -222,9 +227,15 @@ class Behavior:
         """Return the width of an event's ``unreachable``."""
         return self.config.size
 
+    def has_clock(self, local: LocalState) -> bool:
+        return Clock.clock in local.timers
+
+    def is_built_in(self, me: int) -> bool:
+        return self.config.classes[me].__module__.startswith("conclave.")
+
     def time_at(self, local: LocalState, reading: int) -> int:
         """Return the ``now`` of an event, given the ticks that this timer has left."""
-        if Clock.clock not in local.timers:
+        if not self.has_clock(local):
             return 0
         last_tick: int = self.config.values["last_tick"]
         return last_tick + 1 - reading
@@ -280,6 +291,8 @@ class Behavior:
             with ROW_LOCK, capture_output() as output, record_dropped_coroutines(self.dropped_coroutines):
                 outcomes = self._execute(local, event, output)
             local.steps[event if outcomes.reads_environment else plain] = outcomes
+        for after in filter(None, (outcome.after for outcome in outcomes.outcomes)):
+            self.first_ticks[after] = min(event.now, self.first_ticks.get(after, event.now))
         return outcomes
 
     def outcomes(self) -> Iterator[tuple[LocalState, MoveOutcome]]:
@@ -458,6 +471,28 @@ class Behavior:
 
     def _format_state(self, process: CheckedProcess) -> dict[str, str]:
         return format_state(process)
+
+    def quantities(self, local: LocalState) -> tuple[Quantity, ...]:
+        """Return the numbers in a state. Those of a built-in server lead to nothing new."""
+        if local not in self._quantities and not self.is_built_in(local.me):
+            with ROW_LOCK, capture_output(), closing(self.replay(local)) as process:
+                self._note_quantities(local, process)
+        return self._quantities.get(local, ())
+
+    def _note_quantities(self, local: LocalState, process: CheckedProcess) -> None:
+        found = self._quantities_in(process)
+        self._quantities[local] = tuple(self._interned_quantities.setdefault(one, one) for one in found)
+
+    def _quantities_in(self, process: CheckedProcess) -> Iterable[Quantity]:
+        actor = process.actor
+        state = None if actor is None else state_of(actor)
+        hidden = {id(process), id(actor)} - {id(state)}
+
+        def is_skipped(name: str, value: Any) -> bool:
+            return id(value) in hidden or id(value) in self.shared.constants or issubclass(type(value), BY_IDENTITY)
+
+        roots = {"self.disk": process.disk, "self": state, "run": process.task, "mailbox": process.mailbox}
+        return Quantities(is_skipped).of(roots.items())
 
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""

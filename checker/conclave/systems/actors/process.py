@@ -10,8 +10,9 @@ network.
 from __future__ import annotations
 
 import sys
-from collections.abc import Hashable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from copy import deepcopy
 from dataclasses import dataclass
 from enum import Enum, IntEnum
@@ -65,6 +66,19 @@ class ActorEvent(NamedTuple):
     unreachable: int = 0
     now: int = 0
     seed: int = 0
+
+
+_CLOCK_ORIGIN = ContextVar("clock_origin", default=0)
+
+
+@contextmanager
+def shifting_clocks(ticks: int) -> Iterator[None]:
+    """In this block, the clocks of actors start at ``ticks``."""
+    token = _CLOCK_ORIGIN.set(ticks)
+    try:
+        yield
+    finally:
+        _CLOCK_ORIGIN.reset(token)
 
 
 class ActorMove(NamedTuple):
@@ -262,7 +276,7 @@ class CheckedProcess(Runtime):
         self.reads_clock = True
         if Clock.clock not in self.timers:
             self.start_timer(Clock.clock, self.config.values["last_tick"] + 1)
-        return self._move.event.now
+        return self._move.event.now + _CLOCK_ORIGIN.get()
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
         self.has_requested = True

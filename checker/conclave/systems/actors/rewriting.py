@@ -439,11 +439,6 @@ class _Block:
     __aiter__ = __iter__
 
 
-def unwrapped(value: Any) -> Any:
-    """Newer Pythons hand a generator expression the block itself, and not its iterator."""
-    return value.subject if type(value) is _Block else value
-
-
 class _Head(tuple[_Block, ...]):
     __slots__ = ()
 

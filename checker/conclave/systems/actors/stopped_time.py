@@ -5,13 +5,14 @@ The bound is opaque code, which cannot be widened. So only a bound on terms is t
 """
 
 import os
-from collections import defaultdict
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, interruptible
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.semantics.requests.checker import Explore
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.systems.actors.binding import bound_anew
+from conclave.systems.actors.counts import counts_in_last_term
 from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
@@ -21,7 +22,7 @@ _MAX_STATES = 2_000
 """Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
 
 
-def doubt_bounds(deadline: Deadline, result: Run, names: list[str], explore: Explore) -> Stop | None:
+def doubt_bounds(request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
     """Return why the named proofs cannot stand."""
     model = result.model
     assert isinstance(model, ActorSystem)
@@ -30,8 +31,9 @@ def doubt_bounds(deadline: Deadline, result: Run, names: list[str], explore: Exp
     is_small = result.figures is not None and result.figures.states < _MAX_STATES
 
     try:
-        with interruptible(deadline):
-            problem = _full_link(model, result) or _cut_step(model, is_small) or _cut_approach(model._tables.behavior)
+        with interruptible(request.deadline):
+            problem = _full_link(model, result) or _cut_step(model, is_small)
+            problem = problem or _cut_count(request, model) or _cut_approach(model._tables.behavior)
     except GaveUp as ending:
         cancel_alarm()
         return _stop(f"{ending}, while testing a bound that stops time; give more with --seconds", ending.cause)
@@ -47,8 +49,8 @@ def _stop(problem: str, cause: Cause = Cause.HORIZON) -> Stop:
 def _cut_step(model: ActorSystem, is_small: bool) -> str | None:
     behavior = model._tables.behavior
     if is_small and not has_faults(model):  # runs hardly branch, so the search without bounds follows them far
-        return _cut_count(behavior)
-    return _cut_within_term(behavior) or _cut_attempt(behavior) or _cut_count(behavior)
+        return None
+    return _cut_within_term(behavior) or _cut_attempt(behavior)
 
 
 def _full_link(model: ActorSystem, result: Run) -> str | None:
@@ -76,32 +78,11 @@ def _cut_attempt(behavior: Behavior) -> str | None:
     return "time stops when is_within cuts off a new term, but an actor does something new in a later one; widen it"
 
 
-def _cut_count(behavior: Behavior) -> str | None:
-    """Look for a number that is no copy of the term, and has its highest or lowest value in the last term alone."""
-    if not _before_cut_terms(behavior):
+def _cut_count(request: Request, model: ActorSystem) -> str | None:
+    if not _before_cut_terms(model._tables.behavior) or not (counts := counts_in_last_term(request, model)):
         return None
-    last_term = max(local.term for local in behavior.states.values())
-    if last_term < 2:
-        return None  # no earlier election shows what is usual
-
-    values = defaultdict[str, set[int]](set)
-    earlier = defaultdict[str, set[int]](set)
-    counts = set()
-    for local in behavior.states.values():
-        parent = local.parent or local
-        before = _numbers(behavior, parent)
-        for path, number in _numbers(behavior, local).items():
-            values[path].add(number)
-            if local.term < last_term:
-                earlier[path].add(number)
-            if number not in (local.term, parent.term, before.get(path, number)):
-                counts.add(path)
-
-    for path in sorted(counts & earlier.keys()):
-        if not {min(values[path]), max(values[path])} <= earlier[path]:
-            problem = f"time stops when is_within cuts off a new term, while {path} still takes new values"
-            return f"{problem}; cap that number and widen the bound until it fits"
-    return None
+    problem = f"time stops when is_within cuts off a new term, while {counts[0].name} still takes new values"
+    return f"{problem}; cap that number and widen the bound until it fits"
 
 
 def _cut_approach(behavior: Behavior) -> str | None:
@@ -115,10 +96,6 @@ def _cut_approach(behavior: Behavior) -> str | None:
 def _before_cut_terms(behavior: Behavior) -> list[LocalState]:
     """Return the states in which the bound cuts off a step into another term."""
     return [local for local, outcome in behavior.outcomes() if outcome.cut_term not in (None, local.term)]
-
-
-def _numbers(behavior: Behavior, local: LocalState) -> dict[str, int]:
-    return {path: int(text) for path, text in behavior.parts(local).items() if text.removeprefix("-").isdecimal()}
 
 
 def _search_without_bounds(model: ActorSystem, names: list[str], explore: Explore) -> Stop | None:

@@ -65,7 +65,7 @@ class ActorChecker(Checker):
     def doubt_bounds(self, request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
         from conclave.systems.actors.stopped_time import doubt_bounds
 
-        return doubt_bounds(request.deadline, result, names, explore)
+        return doubt_bounds(request, result, names, explore)
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)

@@ -12,7 +12,7 @@ import math
 import os
 import sys
 import warnings
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
@@ -30,6 +30,7 @@ from conclave.systems.actors.formatting import format_state
 from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
+from conclave.systems.actors.quantities import Quantity
 from conclave.systems.actors.sandbox import capture_output, without_collector
 from conclave.systems.actors.walks import random_walk
 from conclave.systems.programs import departures
@@ -45,6 +46,7 @@ from conclave.systems.programs.machine.scheduler import Machine, Unshown
 from conclave.systems.programs.network_scope import describe_network, describe_outages
 from conclave.systems.programs.process import ProgramProcess, Remains, ServerProcess, as_guest, script_mistakes
 from conclave.systems.programs.program import Program, SharedDirectory
+from conclave.systems.programs.quantities import quantities_of
 from conclave.systems.programs.servers.parties import servers_of
 from conclave.systems.programs.servers.server import Server
 from conclave.systems.programs.servers.timed_process import TimedServerProcess
@@ -130,6 +132,9 @@ class ProgramBehavior(Behavior):
         has_upper_half = has_silence(self.config.values, self.world) or self.config.setting("preemptions")
         return self.config.size * (2 if has_upper_half else 1)
 
+    def has_clock(self, local: LocalState) -> bool:
+        return self.config.has_absolute_time(local.me)
+
     def time_at(self, local: LocalState, reading: int) -> int:
         return local.machine.span - reading
 
@@ -151,15 +156,12 @@ class ProgramBehavior(Behavior):
 
     def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
         """In absolute time, the last tick also bounds the versions that a store counts."""
-        return is_time(value) or (self.world.is_absolute and self._is_store(me) and is_private(path))
+        return is_time(value) or (self.world.is_absolute and self.is_built_in(me) and is_private(path))
 
     def name_of_growing(self, me: int, path: str) -> str | None:
-        if self._is_store(me):
+        if self.is_built_in(me):
             return None if is_private(path) else path
         return own_name(path, self.modules.own_files)
-
-    def _is_store(self, me: int) -> bool:
-        return self.config.classes[me].__module__.startswith("conclave.")
 
     def describe_assumptions(self) -> dict[str, str]:
         scope = *describe_network(self.config), *describe_outages(self.config)
@@ -211,7 +213,7 @@ class ProgramBehavior(Behavior):
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Also note the crashes within the move, which need no execution of their own."""
         self.monitor.sees_calls = self._is_watched(local.me)
-        if self.world.follows_gaps and (self._has_bound or self.world.is_absolute):
+        if self._has_horizon():
             with recording() as seen:
                 outcome = super().take(local, process, move, output)
             self.comparisons.append((local, outcome, seen))
@@ -237,6 +239,16 @@ class ProgramBehavior(Behavior):
     def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
         if isinstance(process, ProgramProcess):
             self._remains[local] = process.remains()
+            if self._has_horizon():  # to return to the state later would cost its whole history
+                self._note_quantities(local, process)
+
+    def _has_horizon(self) -> bool:
+        return self.world.follows_gaps and (self._has_bound or self.world.is_absolute)
+
+    def _quantities_in(self, process: CheckedProcess) -> Iterable[Quantity]:
+        if isinstance(process, ProgramProcess):
+            return quantities_of(process)
+        return [(name, number) for name, number in super()._quantities_in(process) if not is_time(int(number))]
 
     def _drop_spares(self) -> None:
         while self._spares:

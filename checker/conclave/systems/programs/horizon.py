@@ -10,6 +10,7 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.systems.actors.counts import counts_at_last_tick
 from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, too_early, withhold
 from conclave.systems.actors.thresholds import time_to_threshold
 from conclave.systems.programs.model import ProgramSystem
@@ -43,7 +44,12 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
     world.compared.note_duration(Duration(ticks * world.tick, position))
     stop = ends_too_early(world, world.longest_duration())
     if stop is None:
-        return result
+        counts = counts_at_last_tick(request, result.model, world.horizon - 1)
+        if not counts:
+            return result
+        stop = counts[0].as_stop(world.horizon - 1)
+        if counts[0].may_end_soon:
+            world.compared.note_duration(Duration(max(count.next_move for count in counts) // 2 * world.tick))
 
     # A second search may be cut short before it has found a violation again.
     is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)

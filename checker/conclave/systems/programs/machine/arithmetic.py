@@ -149,6 +149,10 @@ def unit_of_wall_time(value: float) -> int | None:
     return next((unit for unit in UNITS if -_DAY <= value / unit - WALL <= NEVER), None)
 
 
+def is_timestamp(value: float, machine: Machine) -> bool:
+    return abs(value) < _MAX_NUMBER and _number(value, machine).ahead is not None
+
+
 def _number(value: float, machine: Machine) -> _Quantity:
     if value < UPTIME / 2:
         return _Quantity(value)
