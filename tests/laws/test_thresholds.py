@@ -18,10 +18,13 @@ import queue
 import socket
 import time
 from collections import deque
+from datetime import timedelta
+from enum import IntEnum
 
 from conclave import Actor, Param, Party, Program
 
 K = {count}
+Limit = IntEnum("Limit", dict(ROUNDS=K))
 
 
 def reached(value, limit):
@@ -167,6 +170,10 @@ SPELLINGS = {
     "dots": {"start": "''", "step": "self.x += '.'", "is_over": "self.x[K - 1 :]"},
     "iterator": {"start": "iter(range(K))", "step": "pass", "is_over": "next(self.x, None) is None"},
     "ticket": {"start": "itertools.count(10)", "step": "pass", "is_over": "operator.eq(next(self.x), K + 10)"},
+    "duration": {"is_over": "timedelta(seconds=self.x) >= timedelta(seconds=K)"},
+    "enum": {"is_over": "self.x >= Limit.ROUNDS"},
+    "plan": {"is_over": "([False] * K + [True])[self.x]"},
+    "decay": {"start": "1e-5", "step": "self.x *= 0.99", "is_over": "self.x < 1e-5 * 0.99**K"},
     "library": {"start": "queue.Queue(K)", "step": "self.x.put(None)", "is_over": "self.x.full()"},
 }
 CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]
@@ -198,7 +205,7 @@ def test_a_number_that_does_not_count_on_leaves_the_proof(step: str, election: s
 
 
 @pytest.mark.parametrize(
-    "time", some(["self.now() * 1000 + 5", "float(self.now())", "'seen at ' + str(self.now())"], 1)
+    "time", some(["self.now() * 1000 + 5", "self.now() - 1", "float(self.now())", "'seen at ' + str(self.now())"], 1)
 )
 def test_a_time_is_no_count(time: str) -> None:
     question = with_line("last tick of an actor", f"self.seen = {time}")
@@ -240,3 +247,28 @@ def test_a_threshold_that_is_tested_in_every_other_term_gets_no_proof(count: int
 def test_a_takeover_in_the_condition_of_a_log_line_gets_no_proof(election: str) -> None:
     question = with_line(election, "if self.x == K and not setattr(self, 'leader', self.me): print('took over')")
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+SHORT_COUNTS = {
+    "window": {"start": "deque([True] * K, K)", "step": "self.x.append(False)", "is_over": "not any(self.x)"},
+    "seeds": {"start": "set(range(K))", "step": "self.x.remove(min(self.x))", "is_over": "self.x == set()"},
+    "stages": {"start": "'a'", "step": "self.x = chr(ord(self.x) + 1)", "is_over": "self.x == chr(97 + K)"},
+    "term in a text": {"is_over": "str(self.term) == str(K)"},
+}
+
+
+@pytest.mark.parametrize("spelling", some([*SHORT_COUNTS], 1))
+def test_more_faults_hide_no_short_count(spelling: str) -> None:
+    source = HEAD + ELECTIONS["terms of an actor"].replace("1 - self.me", "(self.me + 1) % self.n")
+    question = Question(source.format(count=Random(spelling).randint(5, 7), **PLAIN | SHORT_COUNTS[spelling]))
+    question = question.given(n=3, losses=2, pauses=1).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize(
+    "step", some(["while self.x <= self.now(): self.x += 2", "if self.now() - self.x < 3: self.x = self.now()"], 1)
+)
+def test_code_may_rely_on_a_clock_that_starts_at_zero(step: str) -> None:
+    source = HEAD + ELECTIONS["last tick of an actor"]
+    question = Question(source.format(count=0, **PLAIN | {"step": step, "is_over": "False"})).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

@@ -125,7 +125,7 @@ def describe_faults(model: Model) -> str:
 
 
 def _fault_phrases(model: Model) -> list[str]:
-    phrases = [_describe_budget(model.parameters[name], name) for name in _effective_faults(model)]
+    phrases = [_describe_budget(model.parameters[name], name) for name in effective_faults(model)]
     if (
         timing_of(model).has_durations
         and (drift := _describe_budget(model.parameters.get("drift", 0), "drift")) in phrases
@@ -159,7 +159,7 @@ def _fault_phrases(model: Model) -> list[str]:
     return phrases
 
 
-def _effective_faults(model: Model) -> list[str]:
+def effective_faults(model: Model) -> list[str]:
     """Return the parameters in ``_FAULTS`` that have their usual meaning: their fault exists and obeys them."""
     cls = type(model)
     rules = {rule.name: rule for rule in model.rules if rule.function is not None}
@@ -188,7 +188,7 @@ def _effective_faults(model: Model) -> list[str]:
 
 def absent_faults(model: Model) -> list[str]:
     """Return the plural names of the model's faults that these parameters turn off."""
-    faults = _effective_faults(model)
+    faults = effective_faults(model)
     return [many for name, (_, many) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
 
 
@@ -233,7 +233,7 @@ def _parameter_phrases(model: Model, method: Method) -> list[str]:
     suppressed = {
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
     }
-    covered = {*_effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
+    covered = {*effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
     if budget_of(model):
         covered.add(EARLY_TIMEOUTS)
 

@@ -12,8 +12,8 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass,
   ``stopped_time.py`` that no bound stops it too soon, and ``horizon.py`` that the last tick is late enough.
   The last two ask ``silence.py`` what an actor does if it hears nothing for long, and ``counts.py`` which of the
-  numbers in its states (``quantities.py``) still change. For terms and times, they ask ``thresholds.py``:
-  ``comparisons.py`` records what the steps compare, and ``approaches.py`` which operands come closer.
+  numbers in its states (``quantities.py``) still change. For terms and times (``times.py``), they ask
+  ``thresholds.py``: ``comparisons.py`` records what the steps compare, and ``approaches.py`` what comes closer.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

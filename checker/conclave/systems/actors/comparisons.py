@@ -1,11 +1,13 @@
 """Records which numbers the user's code compares. The operators only show their operands; Python applies them as usual.
 
-Some comparisons are implicit: a test for truth compares a number with 0, and so does a loop with the number of its
-remaining rounds. A lookup compares with each key. A remainder or a quotient changes its course at the divisor.
+Some comparisons are implicit: a test for truth compares a number or a length with 0, and so does a loop with the number
+of its remaining rounds. A lookup compares with each key, or the last index. A remainder or a quotient changes its
+course at the divisor.
 """
 
 import ast
 import operator
+from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count, filterfalse, pairwise, product
@@ -19,7 +21,8 @@ Site = tuple[str, int, int]
 _OPERATORS: dict[type, str] = {ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge", ast.Eq: "eq", ast.NotEq: "ne"}
 _MEMBERSHIP = "in"
 _TABLE = "keys"
-_ITERATORS: tuple[type, ...] = (type(iter([])), type(iter(())), type(iter(range(0))))
+_COUNTABLE: tuple[type, ...] = (list, tuple, deque, set, dict, type(iter([])), type(iter(())), type(iter(range(0))))
+_FIXED_KEYS = (ast.Slice, ast.Tuple, ast.Constant, ast.UnaryOp)
 _MAX_NUMBER = 1e30
 """Keeps out infinity, and integers that fit no float."""
 _DIGITS = 3
@@ -64,6 +67,8 @@ def compared(value: Any, site: Site, relation: str = "", left_site: Site | None 
 
 def _thresholds_of(value: Any, relation: str) -> list[float | None]:
     if relation == _TABLE:
+        if type(value) in (list, tuple):
+            return [len(value) - 1]
         return [*map(_number, dict.keys(value))] if issubclass(type(value), dict) else []
     if relation != _MEMBERSHIP:
         return [_number(value)]
@@ -74,7 +79,7 @@ def _thresholds_of(value: Any, relation: str) -> list[float | None]:
 
 def tested(value: Any, site: Site) -> Any:
     if _recordings:
-        number = operator.length_hint(value) if type(value) in _ITERATORS else _number(value)
+        number = operator.length_hint(value) if type(value) in _COUNTABLE else _number(value)
         if number is not None:
             _recordings[-1].add(Comparison(site, number, 0, bool(number)))
     return value
@@ -83,7 +88,18 @@ def tested(value: Any, site: Site) -> Any:
 def _number(value: Any) -> float | None:
     if issubclass(type(value), tuple) and len(value):  # such as a ballot
         value = value[0]
-    return round(value, _DIGITS) if type(value) in (int, float) and abs(value) < _MAX_NUMBER else None
+    cls = type(value)
+    if cls is not bool and issubclass(cls, int):
+        value = int.__int__(value)
+    elif cls.__name__ == "timedelta":  # a program has its own copies of these classes
+        value = value.total_seconds()
+    elif cls.__name__ in ("Decimal", "Fraction"):
+        value = float(value)
+    return rounded(value) if type(value) in (int, float) and abs(value) < _MAX_NUMBER else None
+
+
+def rounded(number: float) -> float:
+    return round(number, _DIGITS) or float(f"{number:.3g}")
 
 
 @contextmanager
@@ -128,7 +144,7 @@ class _Observer:
                 node.left, *node.comparators = self._compared([left, choices], [_MEMBERSHIP])
             case ast.BinOp(left, ast.Mod() | ast.FloorDiv(), right):
                 node.left, node.right = self._compared([left, right], ["ge"])
-            case ast.Subscript(table, key, ast.Load()) if not isinstance(key, ast.Slice | ast.Tuple | ast.Constant):
+            case ast.Subscript(table, key, ast.Load()) if not isinstance(key, _FIXED_KEYS):
                 node.value, node.slice = self._compared([table, key], ["eq"], _TABLE)
             case ast.Match(subject, cases):
                 both = self._compared([_literals_of(cases, subject), subject], ["eq"], _MEMBERSHIP)

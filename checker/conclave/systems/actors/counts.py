@@ -3,15 +3,16 @@
 What such a count leads to is unknown. Terms and times grow in every election, and are left to ``thresholds.py``.
 """
 
-import math
 from collections import defaultdict
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from itertools import pairwise
 from typing import NamedTuple
 
 from conclave.base.deadline import Cause, check_deadlines
+from conclave.base.errors import ModelMistake
 from conclave.engines.search.exploration import Exploration, explore
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
@@ -20,15 +21,17 @@ from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.checking import deferring_interrupts
 from conclave.systems.actors.local import Behavior, LocalState
 from conclave.systems.actors.model import ActorSystem
-from conclave.systems.actors.process import EventKind, shifting_clocks
-from conclave.systems.actors.quantities import IN_TEXT, Quantities, is_size
+from conclave.systems.actors.process import EventKind
+from conclave.systems.actors.quantities import ENTRIES, IN_TEXT, Quantities, Stage, is_size
+from conclave.systems.actors.times import Dial, MarkedTime, reading_clocks_with, shifted
 
+SHORTER_COUNT = "cap it, leave a mere statistic out of the state (state() of an Actor, harmless of a Program)"
 _SAMPLE = 20_000
 """The states of a search that tells times from counts, or dates the states of an actor without a clock."""
 _FEW_MOVES = 5
 """A later last tick is tried only for a count that has moved so rarely, since each try costs a search."""
-_SHIFT = math.factorial(12)
-"""Ticks. Short periods divide it, so they keep their phase."""
+_TIME_FACTOR = 10
+"""With a marked or shifted clock, a time seems at least so many times as large."""
 
 
 class Count(NamedTuple):
@@ -53,7 +56,7 @@ class Count(NamedTuple):
 
     def as_stop(self, last_tick: int) -> Stop:
         problem = f"runs end at last_tick={last_tick}, while {self.name} still takes new values"
-        remedy = "cap that number, give a last_tick beyond its end, or accept this bound with --bounded"
+        remedy = f"give a last_tick beyond its end, {SHORTER_COUNT}, or accept this bound with --bounded"
         return Stop(Cause.HORIZON, f"{problem}; {remedy}")
 
 
@@ -97,11 +100,15 @@ def _counts(request: Request, moments: dict[LocalState, int], moment_of: _Readin
         if None in firsts:  # the sample has ended too soon
             firsts |= {0, last}
         count = Count(variable[1], sorted(first for first in firsts if first is not None))
-        if count.next_move > last:
+        is_single_change = len(count.moments) == 2 and all(type(value) is Stage for value in holders)
+        if count.next_move > last and not is_single_change:
             counts[variable] = count
-    times = _times(request, variables) if counts and model._tables.clock >= 0 else ()
-    found = [count for variable, count in counts.items() if variable not in times]
-    return sorted(found, key=lambda count: (-len(count.moments), len(count.name)))
+    for dial in (MarkedTime, shifted):
+        if counts and model._tables.clock >= 0:
+            largest = _largest_values(request, dial)
+            limits = {variable: _TIME_FACTOR * max(map(abs, variables[variable])) for variable in counts}
+            counts = {variable: count for variable, count in counts.items() if largest[variable] < limits[variable]}
+    return sorted(counts.values(), key=lambda count: (-len(count.moments), len(count.name)))
 
 
 def _first_moments(holders: _Holders, moments: dict[LocalState, int]) -> set[int | None]:
@@ -135,9 +142,13 @@ class _Copies:
         self._numbers_in = cache(lambda message: {number for _, number in Quantities().of([("", message.value)])})
 
     def explain(self, local: LocalState, name: str, number: float) -> bool:
+        if name.startswith(ENTRIES):
+            return not 0 < number < dict(self._behavior.quantities(local.parent or local)).get(name, 0)
         if is_size(name):
             return False
         if number in (-1, 0, local.term, (local.parent or local).term):
+            return True
+        if number // self._behavior.config.n == local.term > 0:  # a ballot, which also names a node
             return True
         receipts = [move.event for move in local.history() if move.event.kind is EventKind.MESSAGE]
         if not name.startswith(IN_TEXT):  # a count would soon match some earlier message
@@ -161,14 +172,18 @@ def _moments_in_search(request: Request, moment_of: _Reading) -> dict[LocalState
     return moments
 
 
-def _times(request: Request, variables: dict[_Variable, _Holders]) -> set[_Variable]:
-    """``now()`` is a plain number. A time is whatever moves with the origin of the clocks."""
-    with shifting_clocks(_SHIFT):
+def _largest_values(request: Request, dial: Dial) -> dict[_Variable, float]:
+    largest = defaultdict[_Variable, float](int)
+    with reading_clocks_with(dial), suppress(ModelMistake):  # the user's code need not work with such a clock
         model = bound_anew(request.model)
         _sample(request, model)
-        shifted = _variables(model._tables.behavior)
-    common = variables.keys() & shifted.keys()
-    return {one for one in common if max(map(abs, shifted[one])) > math.isqrt(_SHIFT) * max(map(abs, variables[one]))}
+        behavior = model._tables.behavior
+        for local in behavior.states.values():
+            check_deadlines()
+            cls = behavior.config.classes[local.me]
+            for name, number in behavior.quantities(local):
+                largest[cls, name] = max(largest[cls, name], abs(number))
+    return largest
 
 
 def _sample(request: Request, model: Model) -> Exploration:

@@ -16,6 +16,7 @@ from contextlib import AbstractContextManager, closing, contextmanager, nullcont
 from contextvars import ContextVar
 from copy import deepcopy
 from dataclasses import dataclass, field
+from enum import Enum
 from itertools import dropwhile
 from typing import Any, ClassVar, NamedTuple
 
@@ -489,7 +490,9 @@ class Behavior:
         hidden = {id(process), id(actor)} - {id(state)}
 
         def is_skipped(name: str, value: Any) -> bool:
-            return id(value) in hidden or id(value) in self.shared.constants or issubclass(type(value), BY_IDENTITY)
+            if issubclass(type(value), BY_IDENTITY):
+                return not issubclass(type(value), Enum)
+            return id(value) in hidden or id(value) in self.shared.constants
 
         roots = {"self.disk": process.disk, "self": state, "run": process.task, "mailbox": process.mailbox}
         return Quantities(is_skipped).of(roots.items())

@@ -10,9 +10,8 @@ network.
 from __future__ import annotations
 
 import sys
-from collections.abc import Hashable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
-from contextvars import ContextVar
+from collections.abc import Hashable, Mapping, Sequence
+from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
 from enum import Enum, IntEnum
@@ -24,6 +23,7 @@ from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.line_tracer import LineTracer
 from conclave.systems.actors.runtime import Runtime, WaitKind
 from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.actors.times import DIAL
 
 REQUEST_NUMBERS = 4
 """Request numbers wrap around here, which keeps the state space finite."""
@@ -66,19 +66,6 @@ class ActorEvent(NamedTuple):
     unreachable: int = 0
     now: int = 0
     seed: int = 0
-
-
-_CLOCK_ORIGIN = ContextVar("clock_origin", default=0)
-
-
-@contextmanager
-def shifting_clocks(ticks: int) -> Iterator[None]:
-    """In this block, the clocks of actors start at ``ticks``."""
-    token = _CLOCK_ORIGIN.set(ticks)
-    try:
-        yield
-    finally:
-        _CLOCK_ORIGIN.reset(token)
 
 
 class ActorMove(NamedTuple):
@@ -276,7 +263,7 @@ class CheckedProcess(Runtime):
         self.reads_clock = True
         if Clock.clock not in self.timers:
             self.start_timer(Clock.clock, self.config.values["last_tick"] + 1)
-        return self._move.event.now + _CLOCK_ORIGIN.get()
+        return DIAL.get()(self._move.event.now)
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
         self.has_requested = True

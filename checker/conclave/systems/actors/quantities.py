@@ -3,16 +3,20 @@
 import gc
 import math
 import re
+import zlib
 from collections import Counter, deque
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from enum import Enum
+from functools import lru_cache
 from types import AsyncGeneratorType, CoroutineType, FrameType, FunctionType, GeneratorType, ModuleType
 from typing import Any
 
+from conclave.systems.actors.comparisons import rounded
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import UnreadableState, variables_of
 from conclave.systems.actors.snapshot import CONTENTS, attributes_of, layout, pickled_state
+from conclave.systems.actors.times import MarkedTime
 
 Quantity = tuple[str, float]
 """A name such as ``self.misses[*]`` or ``len(self.log)``, and one of the values that it has."""
@@ -20,13 +24,19 @@ Quantity = tuple[str, float]
 Named = Iterable[tuple[str, Any]]
 
 IN_TEXT = "a number in "
+ENTRIES = "the size of "
+"""Of a collection whose keys may be terms. It grows on only if the keys take new values, but it may also shrink."""
 _MAX_LABEL = 40
-_MIN_WINDOW = 8
+_MIN_WINDOW = 4
 _FRAMES = {GeneratorType: "gi_frame", CoroutineType: "cr_frame", AsyncGeneratorType: "ag_frame"}
 _NUMERAL = re.compile(r"(?<![\w.-])(?<!\d:)-?\d{1,18}(?:\.\d+)?(?!\w|[.:-]\w)")
 """A number that stands alone in a text, and so is no part of a date, an address or an identifier."""
-_DIGITS = 3
-"""The clocks of programs overshoot by less."""
+_WORDS = re.compile(r"[A-Za-z_ -]+")
+_SCALARS = (int, float, Enum)
+
+
+class Stage(int):
+    """Stands for a word or a member of an enum, since "suspect", "failing" and "dead" can count, too."""
 
 
 class Quantities:
@@ -47,11 +57,8 @@ class Quantities:
         for name, value in queue:  # the list grows during the loop, and keeps each id in use
             if value is None or type(value) is bool or id(value) in seen or self._is_skipped(name, value):
                 continue
-            if has_type(value, int):
-                found.add((name, int.__int__(value)))
-            elif has_type(value, float):
-                number = float.__float__(value)
-                found.add((name, round(number, _DIGITS) if math.isfinite(number) else 0))
+            if has_type(value, _SCALARS):
+                found.add((name, _as_number(value)))
             else:
                 if type(value) not in (str, bytes, tuple):  # equal ones may or may not be the same object
                     seen.add(id(value))
@@ -89,12 +96,33 @@ class Quantities:
         yield from ((f"{frame.f_code.co_name}.<loop>", value) for value in pending)
 
 
+def _as_number(value: Any) -> float:
+    if type(value) is Stage:
+        return value
+    if type(value) is MarkedTime:
+        return math.inf
+    if has_type(value, int):
+        return int.__int__(value)
+    if has_type(value, float):
+        return rounded(float.__float__(value)) if math.isfinite(value) else 0
+    return _as_stage(str(value._name_))
+
+
+def _as_stage(word: str) -> Stage:
+    return Stage(zlib.crc32(word.encode()))
+
+
+@lru_cache(maxsize=4096)
 def _of_text(name: str, text: str) -> Named:
+    if _WORDS.fullmatch(text):
+        return [(name, _as_stage(text))]
+
+    found: list[Quantity] = [(f"len({name})", len(_NUMERAL.sub("0", text)))]
     for numeral in _NUMERAL.finditer(text):
         words = re.findall(r"[^\W\d]+", text[max(numeral.start() - _MAX_LABEL, 0) : numeral.start()])
         label = f" after {words[-1]!r}" if words else ""
-        yield IN_TEXT + name + label, float(numeral[0])
-    yield f"len({name})", len(re.sub(r"\d{1,20}(\.\d+)?", "0", text))
+        found.append((IN_TEXT + name + label, float(numeral[0])))
+    return found
 
 
 def _contents(name: str, value: Any) -> Named:
@@ -116,15 +144,16 @@ def _contents(name: str, value: Any) -> Named:
 
 
 def _of_keys(name: str, keys: list[Any]) -> Named:
-    """If the keys are numbers, such as terms, there are more of them only if they take new values."""
     yield from ((f"{name}[key]", key) for key in keys if type(key) is not str)
-    yield f"len({name})", sum(type(key) not in (int, tuple) for key in keys)
+    yield f"{ENTRIES}{name}" if {*map(type, keys)} <= {int, tuple} else f"len({name})", len(keys)
 
 
 def _of_sequence(name: str, items: list[Any], is_record: bool) -> Named:
     yield from ((f"{name}[{index if is_record else '*'}]", item) for index, item in enumerate(items))
     yield f"len({name})", len(items)
-    if len(items) >= _MIN_WINDOW:  # a window of recent results counts without changing its length
+    if len(items) >= _MIN_WINDOW and (
+        not is_record or len({*map(type, items)}) == 1
+    ):  # a window of recent results counts without changing its length
         results = Counter(item for item in items if item is None or has_type(item, int | str | Enum))
         yield from ((f"{name}.count({result!r})", count) for result, count in results.items() if count > 1)
 

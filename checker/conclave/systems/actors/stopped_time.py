@@ -10,16 +10,17 @@ from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.semantics.requests.checker import Explore
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.scope_text import effective_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.systems.actors.binding import bound_anew
-from conclave.systems.actors.counts import counts_in_last_term
+from conclave.systems.actors.counts import SHORTER_COUNT, counts_in_last_term
 from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
 from conclave.systems.actors.thresholds import threshold_beyond_terms
 
 _MAX_STATES = 2_000
-"""Of the search without bounds. A larger system would hardly get past its bound in any affordable one."""
+"""Of the search without bounds. A larger system gets past its bound only if its faults are left out."""
 
 
 def doubt_bounds(request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
@@ -39,7 +40,10 @@ def doubt_bounds(request: Request, result: Run, names: list[str], explore: Explo
         return _stop(f"{ending}, while testing a bound that stops time; give more with --seconds", ending.cause)
     if problem:
         return _stop(problem)
-    return _search_without_bounds(model, names, explore) if is_small else None
+    if is_small:
+        return _search_without_bounds(model, names, explore)
+    no_faults = dict.fromkeys(effective_faults(model), 0)
+    return _search_without_bounds(model, names, explore, **no_faults) if has_faults(model) else None
 
 
 def _stop(problem: str, cause: Cause = Cause.HORIZON) -> Stop:
@@ -82,7 +86,7 @@ def _cut_count(request: Request, model: ActorSystem) -> str | None:
     if not _before_cut_terms(model._tables.behavior) or not (counts := counts_in_last_term(request, model)):
         return None
     problem = f"time stops when is_within cuts off a new term, while {counts[0].name} still takes new values"
-    return f"{problem}; cap that number and widen the bound until it fits"
+    return f"{problem}; widen the bound beyond its end, {SHORTER_COUNT}"
 
 
 def _cut_approach(behavior: Behavior) -> str | None:
@@ -98,9 +102,9 @@ def _before_cut_terms(behavior: Behavior) -> list[LocalState]:
     return [local for local, outcome in behavior.outcomes() if outcome.cut_term not in (None, local.term)]
 
 
-def _search_without_bounds(model: ActorSystem, names: list[str], explore: Explore) -> Stop | None:
+def _search_without_bounds(model: ActorSystem, names: list[str], explore: Explore, **changes: int) -> Stop | None:
     with ignoring_bounds():
-        found = explore(bound_anew(model, room=0), names, _MAX_STATES)
+        found = explore(bound_anew(model, room=0, **changes), names, _MAX_STATES)
 
     for verdict in found.verdicts:
         if verdict.outcome is Outcome.VIOLATED:

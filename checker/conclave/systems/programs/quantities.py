@@ -18,8 +18,8 @@ from conclave.systems.programs.process import ProgramProcess, as_guest
 
 _STAND_INS = {module.__name__ for module in (library, rewriting, set_order, threads)}
 """The modules of Conclave whose objects hold a program's own data."""
-_IRRELEVANT = ("__builtins__", "num_requests", "num_connections", "unfinished_tasks")
-"""The last three are statistics of urllib3's pools of connections."""
+_IRRELEVANT = ("__builtins__", "num_requests", "num_connections", "unfinished_tasks", "_sequence_generator")
+"""Among them are the statistics of urllib3's pools of connections, and the serial numbers of ``sched``."""
 
 
 def quantities_of(process: ProgramProcess) -> list[Quantity]:
@@ -30,9 +30,9 @@ def quantities_of(process: ProgramProcess) -> list[Quantity]:
     endings = tuple(ending for name in harmless for ending in (f".{name}", f"[{name!r}]"))
 
     def is_skipped(name: str, value: Any) -> bool:
-        return f".{name}".endswith(endings) or (
-            type(value) not in PLAIN and (id(value) in shared or _is_foreign(value))
-        )
+        if name.endswith(endings) or name in harmless:
+            return True
+        return type(value) not in PLAIN and (id(value) in shared or _is_foreign(value))
 
     with as_guest(process.machine):
         process.modules.switch(process, is_looking=True)
@@ -55,6 +55,8 @@ def _is_foreign(value: Any) -> bool:
     cls = type(value)
     if cls is FrameType:
         return is_checker_file(value.f_code.co_filename)
+    if cls in (dict, list, tuple):
+        return False
     if has_type(value, type):
         return is_host_class(value)
     if has_type(value, ModuleType):
