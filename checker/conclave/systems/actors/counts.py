@@ -14,22 +14,25 @@ from typing import NamedTuple
 from conclave.base.deadline import Cause, check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.engines.search.exploration import Exploration, explore
+from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Stop
+from conclave.semantics.results.verdict import Run, Stop
 from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.checking import deferring_interrupts
 from conclave.systems.actors.local import Behavior, LocalState
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.process import EventKind
-from conclave.systems.actors.quantities import ENTRIES, IN_TEXT, Quantities, Stage, is_size
+from conclave.systems.actors.quantities import ENTRIES, IN_TEXT, WAITS, Quantities, Stage, is_size
 from conclave.systems.actors.times import Dial, MarkedTime, reading_clocks_with, shifted
 
 SHORTER_COUNT = "cap it, leave a mere statistic out of the state (state() of an Actor, harmless of a Program)"
 _SAMPLE = 20_000
 """The states of a search that tells times from counts, or dates the states of an actor without a clock."""
 _FEW_MOVES = 5
-"""A later last tick is tried only for a count that has moved so rarely, since each try costs a search."""
+_EARLY_TICK = 24
+_FEW_STATES = 20_000
+"""A later last tick costs a search. It is tried if a count has moved rarely, or if the search was short and small."""
 _TIME_FACTOR = 10
 """With a marked or shifted clock, a time seems at least so many times as large."""
 
@@ -39,6 +42,7 @@ class Count(NamedTuple):
 
     name: str
     moments: list[int]
+    has_stages: bool
 
     @property
     def stride(self) -> int:
@@ -46,48 +50,71 @@ class Count(NamedTuple):
         waits = [0, *(later - earlier for earlier, later in pairwise(self.moments))]
         return 2 * waits[-1] if len(waits) > 2 and waits[-1] > waits[-2] else max(waits)
 
-    @property
-    def next_move(self) -> int:
-        return self.moments[-1] + self.stride
 
-    @property
-    def may_end_soon(self) -> bool:
-        return len(self.moments) <= _FEW_MOVES
+class Extension(NamedTuple):
+    """Why the last tick is too early, and a later one if that is worth a try."""
 
-    def as_stop(self, last_tick: int) -> Stop:
-        problem = f"runs end at last_tick={last_tick}, while {self.name} still takes new values"
-        remedy = f"give a last_tick beyond its end, {SHORTER_COUNT}, or accept this bound with --bounded"
-        return Stop(Cause.HORIZON, f"{problem}; {remedy}")
+    stop: Stop
+    last_tick: int | None
 
 
 _Variable = tuple[type, str]
 """A class of actors, and the name of a number in their states."""
 _Reading = Callable[[ActorSystem, LocalState], int]
 """Tells the tick or the term of an actor in the state that a model has loaded."""
+_Test = Callable[[Count], bool]
 _Holders = dict[float, list[LocalState]]
 """The states in which a variable has each value."""
 
 
-def counts_at_last_tick(request: Request, model: ActorSystem, last_tick: int) -> list[Count]:
+def extension_for_counts(request: Request, result: Run, last_tick: int, longest: int) -> Extension | None:
+    """After its last new value, each variable must have kept to known ones for the ``longest`` duration."""
+
+    def end_of(count: Count) -> int:
+        return count.moments[-1] + (longest if count.has_stages else max(count.stride, longest))
+
+    assert isinstance(result.model, ActorSystem)
+    counts = _counts_in_time(request, result.model, last_tick, lambda count: end_of(count) > last_tick)
+    if not counts:
+        return None
+
+    problem = f"runs end at last_tick={last_tick}, while {counts[0].name} still takes new values"
+    remedy = f"give a last_tick beyond its end, {SHORTER_COUNT}, or accept this bound with --bounded"
+    stop = Stop(Cause.HORIZON, f"{problem}; {remedy}")
+    needed = max(map(end_of, counts))
+    is_small = result.figures is not None and result.figures.states < _FEW_STATES
+    if all(len(count.moments) <= _FEW_MOVES or count.name.startswith(WAITS) for count in counts):
+        return Extension(stop, needed)
+    return Extension(stop, max(needed, 2 * last_tick) if is_small and last_tick < _EARLY_TICK else None)
+
+
+def _counts_in_time(request: Request, model: ActorSystem, last_tick: int, goes_on: _Test) -> list[Count]:
     def tick_of(system: ActorSystem, local: LocalState) -> int:
         return behavior.time_at(local, system._reading(local.me)) if behavior.has_clock(local) else 0
 
     behavior = model._tables.behavior
     ticks = {local: tick for local, tick in behavior.first_ticks.items() if behavior.has_clock(local)}
-    return _counts(replace(request, model=model), ticks, tick_of, last_tick)
+    return _counts(replace(request, model=model), ticks, tick_of, last_tick, goes_on)
 
 
 def counts_in_last_term(request: Request, model: ActorSystem) -> list[Count]:
+    def goes_on(count: Count) -> bool:
+        # The second term is the first in which a leader can step down, which takes it to new places and flags.
+        is_usual = last_term == 2 and count.has_stages and (len(count.moments) == 2 or count.name.startswith(WAITS))
+        return count.moments[-1] + count.stride > last_term and not is_usual
+
     states = model._tables.behavior.states.values()
     with_term = {local.me for local in states if local.term}
     terms = {local: local.term for local in states if local.me in with_term}
     last_term = max(terms.values(), default=0)
     if last_term < 2:
         return []  # no earlier election shows what is usual
-    return _counts(replace(request, model=model), terms, lambda _, local: local.term, last_term)
+    return _counts(replace(request, model=model), terms, lambda _, local: local.term, last_term, goes_on)
 
 
-def _counts(request: Request, moments: dict[LocalState, int], moment_of: _Reading, last: int) -> list[Count]:
+def _counts(
+    request: Request, moments: dict[LocalState, int], moment_of: _Reading, last: int, goes_on: _Test
+) -> list[Count]:
     model = request.model
     assert isinstance(model, ActorSystem)
     variables = _variables(model._tables.behavior)
@@ -99,9 +126,9 @@ def _counts(request: Request, moments: dict[LocalState, int], moment_of: _Readin
         firsts = _first_moments(holders, moments)
         if None in firsts:  # the sample has ended too soon
             firsts |= {0, last}
-        count = Count(variable[1], sorted(first for first in firsts if first is not None))
-        is_single_change = len(count.moments) == 2 and all(type(value) is Stage for value in holders)
-        if count.next_move > last and not is_single_change:
+        has_stages = all(type(value) is Stage for value in holders)
+        count = Count(variable[1], sorted(first for first in firsts if first is not None), has_stages)
+        if goes_on(count):
             counts[variable] = count
     for dial in (MarkedTime, shifted):
         if counts and model._tables.clock >= 0:
@@ -144,15 +171,17 @@ class _Copies:
     def explain(self, local: LocalState, name: str, number: float) -> bool:
         if name.startswith(ENTRIES):
             return not 0 < number < dict(self._behavior.quantities(local.parent or local)).get(name, 0)
-        if is_size(name):
+        if is_size(name) or type(number) is Stage:
             return False
-        if number in (-1, 0, local.term, (local.parent or local).term):
+        if number in (-1, 0, local.leader, local.term, (local.parent or local).term):
             return True
         if number // self._behavior.config.n == local.term > 0:  # a ballot, which also names a node
             return True
         receipts = [move.event for move in local.history() if move.event.kind is EventKind.MESSAGE]
         if not name.startswith(IN_TEXT):  # a count would soon match some earlier message
             del receipts[:-1]
+        if local.term and number in (local.me, *(event.sender for event in receipts)):  # a vote
+            return True
         sources = (event for event in receipts if number in self._terms or self._behavior.is_built_in(event.sender))
         return any(number in self._numbers_in(event.payload) for event in sources)
 
@@ -175,15 +204,25 @@ def _moments_in_search(request: Request, moment_of: _Reading) -> dict[LocalState
 def _largest_values(request: Request, dial: Dial) -> dict[_Variable, float]:
     largest = defaultdict[_Variable, float](int)
     with reading_clocks_with(dial), suppress(ModelMistake):  # the user's code need not work with such a clock
-        model = bound_anew(request.model)
-        _sample(request, model)
-        behavior = model._tables.behavior
+        behavior = _sampled_anew(request)
         for local in behavior.states.values():
             check_deadlines()
             cls = behavior.config.classes[local.me]
             for name, number in behavior.quantities(local):
                 largest[cls, name] = max(largest[cls, name], abs(number))
     return largest
+
+
+def _sampled_anew(request: Request) -> Behavior:
+    """A search also ends when its tables are full. Each resizing makes room for what it has met."""
+    model = resized(bound_anew(request.model), size_overrides(request.model))
+    behavior = model._tables.behavior
+    while True:
+        known = len(behavior.states)
+        exploration = _sample(request, model)
+        if exploration.is_complete or exploration.search.states >= _SAMPLE or len(behavior.states) == known:
+            return behavior
+        model = resized(model, {})
 
 
 def _sample(request: Request, model: Model) -> Exploration:

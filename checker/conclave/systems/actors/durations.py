@@ -18,7 +18,7 @@ from conclave.systems.actors.last_tick import Duration, longest_of
 from conclave.systems.actors.local import Behavior
 from conclave.systems.actors.process import Clock
 
-_NEVER = 50_000
+NEVER = 50_000
 """Ticks. No ``last_tick`` is twice as late, and such a number stands for "never"."""
 _OPERATORS: dict[type, Any] = {
     ast.Add: operator.add,
@@ -108,7 +108,7 @@ class _Source:
 
 
 def _as_amount(value: Any) -> float:
-    return value if isinstance(value, int | float) and abs(value) < _NEVER else 0
+    return value if isinstance(value, int | float) and abs(value) < NEVER else 0
 
 
 def _name_of(node: ast.AST) -> str:

@@ -8,7 +8,8 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import bound_anew
-from conclave.systems.actors.counts import counts_at_last_tick
+from conclave.systems.actors.clock_jumps import longest_jump
+from conclave.systems.actors.counts import extension_for_counts
 from conclave.systems.actors.durations import longest_duration
 from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.last_tick import (
@@ -40,13 +41,13 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
         needed = last_tick_for(ticks)
         stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
         if needed <= model.last_tick:
-            counts = counts_at_last_tick(request, model, model.last_tick)
-            if not counts:
+            extension = extension_for_counts(request, result, model.last_tick, ticks)
+            if extension is None:
                 return _with_long_runs(request, result, check)
-            stop = counts[0].as_stop(model.last_tick)
-            if not counts[0].may_end_soon or "last_tick" in request.model.__given__:
+            stop = extension.stop
+            if extension.last_tick is None or "last_tick" in request.model.__given__:
                 return withhold(_with_long_runs(request, result, check), stop)
-            needed = max(count.next_move for count in counts)
+            needed = extension.last_tick
         if "last_tick" in request.model.__given__ or needed > MAX_EXTENDED_TICK or result.interrupted:
             return withhold(result, stop)
 
@@ -61,6 +62,7 @@ def _longest_wait(model: ActorSystem) -> Duration:
     """Six missed heartbeats are a duration, too. Without faults, the long runs reach the end of such a count."""
     behavior = model._tables.behavior
     longest = longest_of(longest_duration(behavior), time_to_threshold(behavior, model.last_tick))
+    longest = longest_of(longest, Duration(longest_jump(behavior, longest.length)))
     if not has_faults(model):
         return longest
     known = known_effects(behavior)

@@ -40,7 +40,7 @@ from conclave.systems.actors.process import (
     InternedMessage,
     MachineView,
 )
-from conclave.systems.actors.quantities import Quantities, Quantity
+from conclave.systems.actors.quantities import WAITS, Quantities, Quantity
 from conclave.systems.actors.runtime import WaitKind
 from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.systems.actors.shared_data import SharedData
@@ -495,7 +495,8 @@ class Behavior:
             return id(value) in hidden or id(value) in self.shared.constants
 
         roots = {"self.disk": process.disk, "self": state, "run": process.task, "mailbox": process.mailbox}
-        return Quantities(is_skipped).of(roots.items())
+        timers = [(f"{WAITS}a timer", name) for name in process.timers]
+        return Quantities(is_skipped).of([*roots.items(), *timers])
 
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""

@@ -12,9 +12,10 @@ from functools import lru_cache
 from types import AsyncGeneratorType, CoroutineType, FrameType, FunctionType, GeneratorType, ModuleType
 from typing import Any
 
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
 from conclave.systems.actors.comparisons import rounded
 from conclave.systems.actors.formatting import has_type
-from conclave.systems.actors.frames import UnreadableState, variables_of
+from conclave.systems.actors.frames import UnreadableState, place_of, variables_of
 from conclave.systems.actors.snapshot import CONTENTS, attributes_of, layout, pickled_state
 from conclave.systems.actors.times import MarkedTime
 
@@ -24,6 +25,7 @@ Quantity = tuple[str, float]
 Named = Iterable[tuple[str, Any]]
 
 IN_TEXT = "a number in "
+WAITS = "the wait of "
 ENTRIES = "the size of "
 """Of a collection whose keys may be terms. It grows on only if the keys take new values, but it may also shrink."""
 _MAX_LABEL = 40
@@ -36,7 +38,15 @@ _SCALARS = (int, float, Enum)
 
 
 class Stage(int):
-    """Stands for a word or a member of an enum, since "suspect", "failing" and "dead" can count, too."""
+    """Stands for a word, a flag, a member of an enum or a place in the code. A series of those counts, too."""
+
+
+def _live_variables(frame: FrameType) -> dict[str, Any]:
+    """A number that the code never reads again leads to nothing."""
+    _, dead = place_of(frame)
+    return {
+        name: value for name, value in variables_of(frame).items() if not (name in dead and has_type(value, _SCALARS))
+    }
 
 
 class Quantities:
@@ -45,7 +55,7 @@ class Quantities:
     def __init__(
         self,
         is_skipped: Callable[[str, Any], bool] = lambda name, value: isinstance(value, type),
-        variables: Callable[[FrameType], dict[str, Any]] = variables_of,
+        variables: Callable[[FrameType], dict[str, Any]] = _live_variables,
     ) -> None:
         self._is_skipped = is_skipped
         self._variables = variables
@@ -55,7 +65,7 @@ class Quantities:
         seen = set[int]()
         queue = [*roots]
         for name, value in queue:  # the list grows during the loop, and keeps each id in use
-            if value is None or type(value) is bool or id(value) in seen or self._is_skipped(name, value):
+            if value is None or id(value) in seen or self._is_skipped(name, value):
                 continue
             if has_type(value, _SCALARS):
                 found.add((name, _as_number(value)))
@@ -83,6 +93,8 @@ class Quantities:
 
     def _of_frame(self, frame: FrameType) -> Named:
         function = frame.f_code.co_name
+        if not frame.f_code.co_filename.startswith(LIBRARY_DIRS) and not is_checker_file(frame.f_code.co_filename):
+            yield WAITS + function, Stage(place_of(frame)[0])
         for name, value in self._variables(frame).items():
             yield f"{function}.{name if name.isidentifier() else '<loop>'}", value
 
@@ -97,8 +109,8 @@ class Quantities:
 
 
 def _as_number(value: Any) -> float:
-    if type(value) is Stage:
-        return value
+    if type(value) in (Stage, bool):
+        return Stage(value)
     if type(value) is MarkedTime:
         return math.inf
     if has_type(value, int):
@@ -149,7 +161,7 @@ def _of_keys(name: str, keys: list[Any]) -> Named:
 
 
 def _of_sequence(name: str, items: list[Any], is_record: bool) -> Named:
-    yield from ((f"{name}[{index if is_record else '*'}]", item) for index, item in enumerate(items))
+    yield from ((f"{name}[{index if is_record or len(items) == 2 else '*'}]", item) for index, item in enumerate(items))
     yield f"len({name})", len(items)
     if len(items) >= _MIN_WINDOW and (
         not is_record or len({*map(type, items)}) == 1

@@ -10,7 +10,7 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.systems.actors.counts import counts_at_last_tick
+from conclave.systems.actors.counts import extension_for_counts
 from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, too_early, withhold
 from conclave.systems.actors.thresholds import time_to_threshold
 from conclave.systems.programs.model import ProgramSystem
@@ -44,17 +44,17 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
     world.compared.note_duration(Duration(ticks * world.tick, position))
     stop = ends_too_early(world, world.longest_duration())
     if stop is None:
-        counts = counts_at_last_tick(request, result.model, world.horizon - 1)
-        if not counts:
+        longest = math.ceil(world.longest_duration().length / world.tick)
+        extension = extension_for_counts(request, result, world.horizon - 1, longest)
+        if extension is None:
             return result
-        stop = counts[0].as_stop(world.horizon - 1)
-        if counts[0].may_end_soon:
-            world.compared.note_duration(Duration(max(count.next_move for count in counts) // 2 * world.tick))
+        stop = extension.stop
+        needed = extension.last_tick or 0
 
     # A second search may be cut short before it has found a violation again.
     is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)
     if not is_refuted and not result.interrupted and request.deadline.remaining != 0:
-        world.extend_horizon()
+        world.extend_horizon(needed)
     return withhold(result, stop)
 
 

@@ -115,9 +115,9 @@ class World:
     def needed_last_tick(self, duration: Duration) -> int:
         return last_tick_for(math.ceil(duration.length / self.tick))
 
-    def extend_horizon(self) -> None:
+    def extend_horizon(self, least: int = 0) -> None:
         """Retune if runs end too early, unless the last tick is given or would be too late for a search."""
-        needed = self.needed_last_tick(self.longest_duration())
+        needed = max(self.needed_last_tick(self.longest_duration()), least)
         if self.is_absolute and not self._last_tick and self.horizon <= needed <= MAX_EXTENDED_TICK:
             self._extended_tick = needed
             self._retune()

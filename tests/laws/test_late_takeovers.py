@@ -1,0 +1,91 @@
+"""A standby that takes over long after a fault gets no ✓ from an early last tick, however it measures the wait."""
+
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.random_cases import some
+
+pytestmark = pytest.mark.soundness
+
+STANDBY = """
+from bisect import bisect
+from datetime import date, timedelta
+
+from conclave import Actor, Param, Party
+
+SETTINGS = dict(down={ticks})
+
+
+def is_long(age):
+    return {is_long}
+
+
+class Witness(Actor):
+    def on_start(self):
+        self.heard = self.now()
+
+    def on_message(self, sender, message):
+        self.heard = self.now()
+
+    def on_request(self, sender, request):
+        age = self.now() - self.heard
+        return {reply}
+
+
+class M(Actor):
+    n = Param(2)
+    pauses = Param(1)
+    witness = Party("witness", actor=Witness)
+
+    async def run(self):
+        self.leader = 0
+        while self.me == 0:
+            self.send(self.witness, "beat")
+            await self.sleep(1)
+        while not ({is_down}):
+            pass
+        self.leader = self.me
+
+    async def ask(self, after=1):
+        await self.sleep(after)
+        return await self.request(self.witness, "down?")
+"""
+
+TESTS = [
+    "int(age / SETTINGS['down']) >= 1",
+    "max(0, age - SETTINGS['down']) > 0",
+    "divmod(age, SETTINGS['down'])[0]",
+    "bisect([SETTINGS['down']], age)",
+    "date.min + timedelta(age) > date.min + timedelta(SETTINGS['down'])",
+]
+JUDGES = {
+    "witness": {"reply": "bool(is_long(age))", "is_down": "await self.ask()"},
+    "standby": {"reply": "age", "is_down": "is_long(await self.ask())"},
+}
+
+
+@pytest.mark.parametrize("judge", some([*JUDGES], 1))
+@pytest.mark.parametrize("is_long", some(TESTS, 1))
+def test_a_long_timeout_gets_no_proof(is_long: str, judge: str) -> None:
+    def with_timeout(ticks: int) -> Question:
+        return Question(STANDBY.format(ticks=ticks, is_long=is_long, **JUDGES[judge])).about("uniqueness")
+
+    assert answer(with_timeout(3)).verdicts["uniqueness"] == VIOLATED
+    question = with_timeout(Random(is_long + judge).randint(1000, 40_000))
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("waits", some([5, 4, 8], 1))
+def test_waits_in_a_row_add_up(waits: int) -> None:
+    is_down = " and ".join(["await self.ask(4)"] * waits)
+    question = Question(STANDBY.format(ticks=0, is_long=False, reply="age > 2", is_down=is_down)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+
+
+@pytest.mark.parametrize("judge", some([*JUDGES], 1))
+def test_an_age_that_decides_nothing_leaves_the_proof(judge: str) -> None:
+    question = Question(STANDBY.format(ticks=0, is_long=False, **JUDGES[judge])).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
