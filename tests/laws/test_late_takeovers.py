@@ -64,6 +64,7 @@ TESTS = [
 JUDGES = {
     "witness": {"reply": "bool(is_long(age))", "is_down": "await self.ask()"},
     "standby": {"reply": "age", "is_down": "is_long(await self.ask())"},
+    "later": {"reply": "age", "is_down": "is_long((await self.ask(), await self.sleep(1))[0])"},
 }
 
 
@@ -89,3 +90,41 @@ def test_waits_in_a_row_add_up(waits: int) -> None:
 def test_an_age_that_decides_nothing_leaves_the_proof(judge: str) -> None:
     question = Question(STANDBY.format(ticks=0, is_long=False, **JUDGES[judge])).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+PROGRAM = """
+import time
+from bisect import bisect
+from datetime import date, timedelta
+
+from conclave import Param, Program
+
+SETTINGS = dict(down={ticks})
+
+
+class M(Program):
+    n = Param(2)
+
+    def main(self):
+        start = int(time.time())
+        while self.me and not self.is_long(int(time.time()) - start):
+            time.sleep(1)
+        self.leader = self.me
+        while True:
+            time.sleep(1)
+
+    def is_long(self, age):
+        return {is_long}
+"""
+
+
+@pytest.mark.parametrize("is_long", some(TESTS, 1))
+def test_a_long_timeout_of_a_program_gets_no_proof(is_long: str) -> None:
+    assert (
+        answer(Question(PROGRAM.format(ticks=3, is_long=is_long)).about("uniqueness")).verdicts["uniqueness"]
+        == VIOLATED
+    )
+    question = Question(PROGRAM.format(ticks=Random(is_long).randint(20_000, 40_000), is_long=is_long)).about(
+        "uniqueness"
+    )
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)

@@ -51,6 +51,8 @@ def test_a_suite_that_was_right_passes(suite: str, capsys: Capture) -> None:
         large("peeking", EXIT_OK, "did not record all that the proofs rest on"),
         large("client", EXIT_OK, "counted during a lost connection"),
         large("mixed", EXIT_OK, "lasted at least one tick"),
+        large("waiting", EXIT_OK, "several waits in a row"),
+        large("tallying", EXIT_OK, "a bound could hide a violation"),
         ("deserted", EXIT_FAILED, "did not count as deposed"),
         large("counting", EXIT_FAILED, "counts its timeouts"),
         large("raft", EXIT_OK, "no tie during an outage"),

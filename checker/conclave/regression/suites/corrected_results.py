@@ -19,6 +19,7 @@ from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.suites.ledger import Entry, Topic
 from conclave.regression.suites.suite import Configuration
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -32,6 +33,9 @@ def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> 
         mistakes += [*_of_outages(run.model, entry), *_of_runs(run.model)]
     if _has_mentioned_faults(run.model):
         mistakes.append("any mention of losses or duplicates switched that fault off")
+    has_default_end = "last_tick" not in configuration.parameters and any(map(ends_at_last_tick, run.verdicts))
+    if entry.topic is Topic.SIZE and has_default_end:
+        mistakes.append("the default last tick could come before the end of a count, or of several waits in a row")
     if not mistakes:
         return None
     return f"if the model is unchanged, the recorded result was wrong: before 0.10.0, {'; '.join(mistakes)}"

@@ -1,6 +1,6 @@
-"""Measures the durations of actors by trial: a step that reads the clock is repeated as if much more time had passed.
+"""Measures durations by trial: a step that reads the clock is repeated as if much more time had passed.
 
-If it then takes a course that the search has not met, the shortest such jump is a duration, however it is computed.
+If it then takes another course, the shortest such jump is a duration, however it is computed.
 """
 
 from bisect import bisect_left
@@ -16,11 +16,13 @@ from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.durations import NEVER
 from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorMove
-from conclave.systems.actors.quantities import Quantities, Stage
-from conclave.systems.actors.sandbox import capture_output
+from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
+from conclave.systems.actors.sandbox import Retuned, capture_output
 
-_JUMPS = (NEVER // 100, NEVER)
-"""The shorter one serves code that fails after a long time, such as a loop that catches up."""
+_MAX_GROWTH = 2_000
+"""Objects. A step that stores something for each missed tick would make further trials too costly."""
+_PHASES = 7
+"""A course that is periodic, as with a rotating leader, is unlikely to be taken after so many different jumps."""
 
 
 class _Step(NamedTuple):
@@ -29,24 +31,27 @@ class _Step(NamedTuple):
     outcome: MoveOutcome
 
 
-def longest_jump(behavior: Behavior, known: int) -> int:
-    """Return the longest duration in ticks, or ``known`` if none is longer."""
-    trials = _Trials(behavior)
+def longest_jump(behavior: Behavior, known: int, factor: int = 2, depth: int = 4) -> int:
+    """Return the longest duration in ticks, or ``known`` if none is longer.
+
+    factor: by how much each jump exceeds the last.
+    depth: through how many steps a time is followed, since it may be stored or sent before it is tested.
+    """
+    trials = _Trials(behavior, depth)
     for step in trials.readings:
-        for jump in _JUMPS:
-            news = trials.news(step, jump)
-            if news and (news := news - trials.news(step, known + 1)):
-                known = bisect_left(range(jump), True, known + 1, key=partial(trials.leads_to, step, news)) - 1
+        known = trials.duration(step, known, factor)
     return known
 
 
 class _Trials:
-    def __init__(self, behavior: Behavior) -> None:
+    def __init__(self, behavior: Behavior, depth: int) -> None:
         self._searched = behavior
+        self._depth = depth
         with ignoring_bounds():
             self._scratch = behavior.anew()
 
         steps = [_Step(local, one.move, one) for local, one in behavior.outcomes() if one.move and one.after]
+        steps = [step for step in steps if not behavior.is_built_in(step.before.me)]
         self._courses = {id(step.outcome): self._course(step.before, step.outcome, behavior) for step in steps}
         self._known = set(self._courses.values())
         self._from = defaultdict[LocalState | None, list[_Step]](list)
@@ -54,34 +59,69 @@ class _Trials:
         for step in steps:
             self._from[step.before].append(step)
             self._receipts[step.before.me, step.move.event.payload].append(step)
-        self.readings = self._examples(filter(_reads_clock, steps))
+        self.readings = self._examples(step for step in steps if behavior.has_stopwatches or _reads_clock(step))
 
-    def news(self, step: _Step, jump: int) -> set[Hashable]:
-        return set(self._courses_after(step, jump)) - self._known - {None}
+    def duration(self, step: _Step, known: int, factor: int) -> int:
+        shorter = known + 1
+        met = set[Hashable]()
+        while shorter < NEVER:
+            jump = min(factor * shorter, NEVER)
+            courses = self._courses_after(step, jump)
+            if None in courses:
+                break
+            if courses:
+                courses -= self._courses_after(step, shorter) | met
+            if news := self._lasting_or_unknown(step, courses, jump, known):
+                known = bisect_left(range(jump), True, shorter, key=partial(self._leads_to, step, news)) - 1
+            met |= courses
+            shorter = jump
+        return known
 
-    def leads_to(self, step: _Step, courses: set[Hashable], jump: int) -> bool:
-        return courses <= self.news(step, jump)
+    def _lasting_or_unknown(self, step: _Step, courses: set[Hashable], jump: int, period: int) -> set[Hashable]:
+        """The search may have met the same course for another reason, such as a planned handover."""
+        lasting = courses & self._known
+        for phase in range(1, _PHASES):
+            if lasting:
+                lasting &= self._courses_after(step, jump + phase * max(period, 1))
+        return lasting | (courses - self._known)
 
-    def _courses_after(self, step: _Step, jump: int) -> Iterator[Hashable]:
-        """A time may be stored or sent, and tested only in the next step."""
-        late = self._take(step.before, _delayed(step.move, jump))
-        yield self._course(step.before, late, self._scratch)
-        if late.after is None:
-            return
+    def _leads_to(self, step: _Step, courses: set[Hashable], jump: int) -> bool:
+        return courses <= self._courses_after(step, jump)
 
-        if late.after.timers == (step.outcome.after or step.before).timers:
-            for following in self._examples(self._from[step.outcome.after]):
-                outcome = self._take(late.after, _delayed(following.move, jump))
-                yield self._course(following.before, outcome, self._scratch)
-        for sent, (_, message) in zip(step.outcome.sent, late.sent, strict=False):
-            for before, move, _ in self._examples(self._receipts[sent]):
-                outcome = self._take(before, move._replace(event=move.event._replace(payload=message)))
-                yield self._course(before, outcome, self._scratch)
+    def _courses_after(self, first: _Step, jump: int) -> set[Hashable]:
+        """Return the changed courses of a step, and of those that its values reach. None stands for too much growth."""
+        courses = set[Hashable]()
+        tried = set()
+        queue = [(first, first.before, first.move, 1)]
+        for step, local, move, depth in queue:  # the list grows during the loop
+            expected = self._courses[id(step.outcome)]
+            if expected in tried:
+                continue
+            tried.add(expected)
+            late = self._take(local, _delayed(move, jump) if local.me == first.before.me else move)
+            if late.after is None:
+                continue
+            if late.after.size > local.size + _MAX_GROWTH:
+                return {None}
+            courses |= {self._course(step.before, late, self._scratch)} - {expected}
+            if depth < self._depth:
+                queue += [(*sequel, depth + 1) for sequel in self._sequels(step.outcome, late)]
+        return courses
+
+    def _sequels(self, outcome: MoveOutcome, late: MoveOutcome) -> Iterator[tuple[_Step, LocalState, ActorMove]]:
+        assert outcome.after is not None and late.after is not None
+        for sent, (_, message) in zip(outcome.sent, late.sent, strict=False):
+            if message.value != sent[1].value:
+                for step in self._examples(self._receipts[sent]):
+                    yield step, step.before, step.move._replace(event=step.move.event._replace(payload=message))
+        if late.after.timers == outcome.after.timers and late.after.key != outcome.after.key:
+            yield from ((step, late.after, step.move) for step in self._from[outcome.after])
 
     def _take(self, local: LocalState, move: ActorMove) -> MoveOutcome:
         check_deadlines()
-        with suppress(ModelMistake), ROW_LOCK, capture_output(), closing(self._scratch.replay(local)) as process:
-            return self._scratch.take(local, process, move)
+        scratch = self._scratch
+        with suppress(ModelMistake, Retuned), ROW_LOCK, capture_output(), closing(scratch.replay(local)) as process:
+            return scratch.take(local, process, move)
         return MoveOutcome(move, None)
 
     def _examples(self, steps: Iterable[_Step]) -> list[_Step]:
@@ -101,6 +141,7 @@ class _Trials:
         messages = [("got", getattr(outcome.move.event.payload, "value", outcome.move.event.payload))]
         messages += [(f"sent to {target}", message.value) for target, message in outcome.sent]
         written = (new - old) | Quantities().of(messages)
+        written = {(name, value) for name, value in written if not name.startswith(IN_TEXT) and not is_size(name)}
         changes = frozenset((name, value) if type(value) is Stage else name for name, value in written)
         return before.me, before.leader, after.leader, changes
 

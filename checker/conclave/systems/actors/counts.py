@@ -79,12 +79,13 @@ def extension_for_counts(request: Request, result: Run, last_tick: int, longest:
         return None
 
     problem = f"runs end at last_tick={last_tick}, while {counts[0].name} still takes new values"
-    remedy = f"give a last_tick beyond its end, {SHORTER_COUNT}, or accept this bound with --bounded"
-    stop = Stop(Cause.HORIZON, f"{problem}; {remedy}")
+    consent = "or accept this bound with --bounded"
     needed = max(map(end_of, counts))
-    is_small = result.figures is not None and result.figures.states < _FEW_STATES
     if all(len(count.moments) <= _FEW_MOVES or count.name.startswith(WAITS) for count in counts):
-        return Extension(stop, needed)
+        return Extension(Stop(Cause.HORIZON, f"{problem}; give last_tick={needed}, {consent}"), needed)
+
+    stop = Stop(Cause.HORIZON, f"{problem}; give a last_tick beyond its end, {SHORTER_COUNT}, {consent}")
+    is_small = result.figures is not None and result.figures.states < _FEW_STATES
     return Extension(stop, max(needed, 2 * last_tick) if is_small and last_tick < _EARLY_TICK else None)
 
 

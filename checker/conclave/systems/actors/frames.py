@@ -136,8 +136,6 @@ def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
         raise UnreadableState("a for loop of another module", Position(code.co_filename, frame.f_lineno, 1))
 
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
-    while held and held[-1] is None:  # any exception that was handled leaves a None, even one of the checker's own
-        held.pop()
     return code, frame.f_lasti, tuple(sorted(variables)), tuple(held)
 
 

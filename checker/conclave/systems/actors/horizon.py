@@ -16,6 +16,7 @@ from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     UNFINISHED,
     Duration,
+    by_later_test,
     last_tick_for,
     longest_of,
     too_early,
@@ -37,14 +38,17 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
     while any(map(ends_at_last_tick, result.verdicts)):
         model = result.model
         assert isinstance(model, ActorSystem)
-        ticks, position = _longest_wait(model)
+        plain = longest_duration(model._tables.behavior)
+        ticks, position = _longest_wait(model, plain)
         needed = last_tick_for(ticks)
         stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
+        if ticks > plain.length:
+            stop = by_later_test(stop)
         if needed <= model.last_tick:
             extension = extension_for_counts(request, result, model.last_tick, ticks)
             if extension is None:
                 return _with_long_runs(request, result, check)
-            stop = extension.stop
+            stop = by_later_test(extension.stop)
             if extension.last_tick is None or "last_tick" in request.model.__given__:
                 return withhold(_with_long_runs(request, result, check), stop)
             needed = extension.last_tick
@@ -58,10 +62,10 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
     return result
 
 
-def _longest_wait(model: ActorSystem) -> Duration:
+def _longest_wait(model: ActorSystem, plain: Duration) -> Duration:
     """Six missed heartbeats are a duration, too. Without faults, the long runs reach the end of such a count."""
     behavior = model._tables.behavior
-    longest = longest_of(longest_duration(behavior), time_to_threshold(behavior, model.last_tick))
+    longest = longest_of(plain, time_to_threshold(behavior, model.last_tick))
     longest = longest_of(longest, Duration(longest_jump(behavior, longest.length)))
     if not has_faults(model):
         return longest

@@ -10,6 +10,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import Position
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 
 MAX_EXTENDED_TICK = 150
@@ -36,6 +37,11 @@ def too_early(last_tick: int, duration: str, position: Position | None, remedy: 
     place = f" ({os.path.basename(position.file)}:{position.line})" if position else ""
     problem = f"runs end at last_tick={last_tick}, before a duration of {duration}{place} has passed twice"
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept this bound with --bounded")
+
+
+def by_later_test(stop: Stop) -> Stop:
+    """Mark a doubt that no plain duration raises, so that a suite of an earlier version only warns of it."""
+    return Stop(stop.cause, stop.reason, Safeguard.STOPPED_TIME)
 
 
 def withhold(result: Run, stop: Stop) -> Run:

@@ -44,9 +44,8 @@ class Stage(int):
 def _live_variables(frame: FrameType) -> dict[str, Any]:
     """A number that the code never reads again leads to nothing."""
     _, dead = place_of(frame)
-    return {
-        name: value for name, value in variables_of(frame).items() if not (name in dead and has_type(value, _SCALARS))
-    }
+    variables = variables_of(frame).items()
+    return {name: value for name, value in variables if name not in dead or not has_type(value, _SCALARS)}
 
 
 class Quantities:
@@ -163,9 +162,8 @@ def _of_keys(name: str, keys: list[Any]) -> Named:
 def _of_sequence(name: str, items: list[Any], is_record: bool) -> Named:
     yield from ((f"{name}[{index if is_record or len(items) == 2 else '*'}]", item) for index, item in enumerate(items))
     yield f"len({name})", len(items)
-    if len(items) >= _MIN_WINDOW and (
-        not is_record or len({*map(type, items)}) == 1
-    ):  # a window of recent results counts without changing its length
+    is_mixed = is_record and len({*map(type, items)}) > 1
+    if len(items) >= _MIN_WINDOW and not is_mixed:  # a window of recent results counts without changing its length
         results = Counter(item for item in items if item is None or has_type(item, int | str | Enum))
         yield from ((f"{name}.count({result!r})", count) for result, count in results.items() if count > 1)
 

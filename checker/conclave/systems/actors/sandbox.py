@@ -129,7 +129,12 @@ class CallMonitor:
             self._seen[id(code)] = code
         elif not _is_exempt(frame):
             self._seen[id(code)] = code
-            self.shared.add_function(frame)
+            next(self._adding(frame))
+
+    def _adding(self, frame: FrameType) -> Iterator[None]:
+        """A handled exception leaves a trace in the innermost generator, which must not be the actor's coroutine."""
+        self.shared.add_function(frame)
+        yield
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
         if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals

@@ -10,8 +10,16 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.systems.actors.clock_jumps import longest_jump
 from conclave.systems.actors.counts import extension_for_counts
-from conclave.systems.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, too_early, withhold
+from conclave.systems.actors.last_tick import (
+    MAX_EXTENDED_TICK,
+    Duration,
+    by_later_test,
+    last_tick_for,
+    too_early,
+    withhold,
+)
 from conclave.systems.actors.thresholds import time_to_threshold
 from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.world import World
@@ -35,16 +43,21 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
         return result
 
     assert isinstance(result.model, ProgramSystem)
+    plain_stop = ends_too_early(world, world.longest_duration())
     ticks, position = time_to_threshold(result.model._tables.behavior, world.horizon - 1)
     if (needed := last_tick_for(ticks)) > max(MAX_EXTENDED_TICK, world.horizon - 1):  # a coarser tick shortens no count
-        stop = ends_too_early(world, world.longest_duration())
         remedy = f"let that count end sooner, give last_tick={needed}"
-        return withhold(result, stop or too_early(world.horizon - 1, plural(ticks, "tick"), position, remedy))
+        too_long = too_early(world.horizon - 1, plural(ticks, "tick"), position, remedy)
+        return withhold(result, plain_stop or by_later_test(too_long))
 
     world.compared.note_duration(Duration(ticks * world.tick, position))
+    longest = math.ceil(world.longest_duration().length / world.tick)
+    # Each trial repeats the history of a program, so there are fewer than for actors.
+    if (tried := longest_jump(result.model._tables.behavior, longest, factor=200, depth=2)) > longest:
+        longest = tried
+        world.compared.note_duration(Duration(tried * world.tick))
     stop = ends_too_early(world, world.longest_duration())
     if stop is None:
-        longest = math.ceil(world.longest_duration().length / world.tick)
         extension = extension_for_counts(request, result, world.horizon - 1, longest)
         if extension is None:
             return result
@@ -55,7 +68,7 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
     is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)
     if not is_refuted and not result.interrupted and request.deadline.remaining != 0:
         world.extend_horizon(needed)
-    return withhold(result, stop)
+    return withhold(result, stop if plain_stop else by_later_test(stop))
 
 
 def _limited(verdict: Verdict, result: Run) -> Verdict:
