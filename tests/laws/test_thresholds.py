@@ -174,6 +174,8 @@ SPELLINGS = {
     "enum": {"is_over": "self.x >= Limit.ROUNDS"},
     "plan": {"is_over": "([False] * K + [True])[self.x]"},
     "decay": {"start": "1e-5", "step": "self.x *= 0.99", "is_over": "self.x < 1e-5 * 0.99**K"},
+    "quotient": {"is_over": "divmod(self.x, K)[0]"},
+    "excess": {"is_over": "max(0, self.x + 1 - K) > 0"},
     "library": {"start": "queue.Queue(K)", "step": "self.x.put(None)", "is_over": "self.x.full()"},
 }
 CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]

@@ -14,7 +14,7 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   The last two ask ``silence.py`` what an actor does if it hears nothing for long, and ``counts.py`` which of the
   numbers in its states (``quantities.py``) still change. For terms and times (``times.py``), they ask
   ``thresholds.py``: ``comparisons.py`` records what the steps compare, and ``approaches.py`` what comes closer.
-  ``clock_jumps.py`` measures timeouts by trial.
+  ``jumps.py`` finds further thresholds by trial.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

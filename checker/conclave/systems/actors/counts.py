@@ -1,6 +1,7 @@
 """Finds a number that still takes new values when runs end. Only the states are asked, so its spelling does not matter.
 
-What such a count leads to is unknown. Terms and times grow in every election, and are left to ``thresholds.py``.
+What such a count leads to is unknown. Terms and times grow in every election, and are left to ``thresholds.py``
+and ``jumps.py``.
 """
 
 from collections import defaultdict
@@ -20,6 +21,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.checking import deferring_interrupts
+from conclave.systems.actors.jumps import term_with_threshold
 from conclave.systems.actors.local import Behavior, LocalState
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.process import EventKind
@@ -75,11 +77,13 @@ def extension_for_counts(request: Request, result: Run, last_tick: int, longest:
 
     assert isinstance(result.model, ActorSystem)
     counts = _counts_in_time(request, result.model, last_tick, lambda count: end_of(count) > last_tick)
+    consent = "or accept this bound with --bounded"
     if not counts:
-        return None
+        name = term_with_threshold(result.model._tables.behavior)
+        problem = f"runs end at last_tick={last_tick}, before {name} has reached a threshold; give a later one"
+        return Extension(Stop(Cause.HORIZON, f"{problem}, {consent}"), None) if name else None
 
     problem = f"runs end at last_tick={last_tick}, while {counts[0].name} still takes new values"
-    consent = "or accept this bound with --bounded"
     needed = max(map(end_of, counts))
     if all(len(count.moments) <= _FEW_MOVES or count.name.startswith(WAITS) for count in counts):
         return Extension(Stop(Cause.HORIZON, f"{problem}; give last_tick={needed}, {consent}"), needed)

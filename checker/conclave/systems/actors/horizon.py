@@ -8,10 +8,10 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import bound_anew
-from conclave.systems.actors.clock_jumps import longest_jump
 from conclave.systems.actors.counts import extension_for_counts
 from conclave.systems.actors.durations import longest_duration
 from conclave.systems.actors.endless import simulate
+from conclave.systems.actors.jumps import longest_jump
 from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     UNFINISHED,

@@ -477,10 +477,12 @@ class Behavior:
         """Return the numbers in a state. Those of a built-in server lead to nothing new."""
         if local not in self._quantities and not self.is_built_in(local.me):
             with ROW_LOCK, capture_output(), closing(self.replay(local)) as process:
-                self._note_quantities(local, process)
+                self.note_quantities(local, process)
         return self._quantities.get(local, ())
 
-    def _note_quantities(self, local: LocalState, process: CheckedProcess) -> None:
+    def note_quantities(self, local: LocalState, process: CheckedProcess) -> None:
+        if local in self._quantities:
+            return
         found = self._quantities_in(process)
         self._quantities[local] = tuple(self._interned_quantities.setdefault(one, one) for one in found)
 

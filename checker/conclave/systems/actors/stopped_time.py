@@ -14,6 +14,7 @@ from conclave.semantics.results.scope_text import effective_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop
 from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.counts import SHORTER_COUNT, counts_in_last_term
+from conclave.systems.actors.jumps import term_with_threshold
 from conclave.systems.actors.local import Behavior, LocalState, ignoring_bounds
 from conclave.systems.actors.model import ActorSystem, has_faults
 from conclave.systems.actors.silence import effects_in_silence, known_effects
@@ -90,10 +91,12 @@ def _cut_count(request: Request, model: ActorSystem) -> str | None:
 
 
 def _cut_approach(behavior: Behavior) -> str | None:
-    is_cut = any(outcome.leaves_bound for _, outcome in behavior.outcomes())
-    if not is_cut or (position := threshold_beyond_terms(behavior)) is None:
+    if not any(outcome.leaves_bound for _, outcome in behavior.outcomes()):
         return None
-    place = f"{os.path.basename(position.file)}:{position.line}"
+    position = threshold_beyond_terms(behavior)
+    place = f"{os.path.basename(position.file)}:{position.line}" if position else term_with_threshold(behavior)
+    if place is None:
+        return None
     return f"time stops at is_within, before a number has reached its threshold ({place}); widen the bound"
 
 

@@ -240,7 +240,7 @@ class ProgramBehavior(Behavior):
         if isinstance(process, ProgramProcess):
             self._remains[local] = process.remains()
             if self._has_horizon():  # to return to the state later would cost its whole history
-                self._note_quantities(local, process)
+                self.note_quantities(local, process)
 
     def _has_horizon(self) -> bool:
         return self.world.follows_gaps and (self._has_bound or self.world.is_absolute)

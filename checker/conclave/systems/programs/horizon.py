@@ -10,8 +10,8 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.systems.actors.clock_jumps import longest_jump
 from conclave.systems.actors.counts import extension_for_counts
+from conclave.systems.actors.jumps import longest_jump
 from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
     Duration,

@@ -1,11 +1,12 @@
-"""Measures durations by trial: a step that reads the clock is repeated as if much more time had passed.
+"""Finds thresholds by trial: a step is repeated as if much more time had passed, or many more terms.
 
-If it then takes another course, the shortest such jump is a duration, however it is computed.
+If it then takes another course, a threshold lies in between, whatever formula computes it.
 """
 
+import re
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import closing, suppress
 from functools import partial
 from typing import NamedTuple
@@ -15,12 +16,13 @@ from conclave.base.errors import ModelMistake
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.durations import NEVER
 from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
-from conclave.systems.actors.process import ActorMove
+from conclave.systems.actors.process import ActorMove, CheckedProcess
 from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
 from conclave.systems.actors.sandbox import Retuned, capture_output
 
 _MAX_GROWTH = 2_000
 """Objects. A step that stores something for each missed tick would make further trials too costly."""
+_PLAIN_NAME = re.compile(r"self\.(?:(\w+)$|disk\['(\w+)'\])")
 _PHASES = 7
 """A course that is periodic, as with a rotating leader, is unlikely to be taken after so many different jumps."""
 
@@ -43,6 +45,13 @@ def longest_jump(behavior: Behavior, known: int, factor: int = 2, depth: int = 4
     return known
 
 
+def term_with_threshold(behavior: Behavior) -> str | None:
+    """Return the name of an attribute or entry of the disk that follows the term, and matters if it is far higher."""
+    if not any(local.term for local in behavior.states.values()):
+        return None
+    return next(_Trials(behavior, depth=1).terms_with_thresholds(), None)
+
+
 class _Trials:
     def __init__(self, behavior: Behavior, depth: int) -> None:
         self._searched = behavior
@@ -59,6 +68,7 @@ class _Trials:
         for step in steps:
             self._from[step.before].append(step)
             self._receipts[step.before.me, step.move.event.payload].append(step)
+        self._steps = steps
         self.readings = self._examples(step for step in steps if behavior.has_stopwatches or _reads_clock(step))
 
     def duration(self, step: _Step, known: int, factor: int) -> int:
@@ -76,6 +86,28 @@ class _Trials:
             met |= courses
             shorter = jump
         return known
+
+    def terms_with_thresholds(self) -> Iterator[str]:
+        """A small jump already passes the terms of the others, which is no threshold."""
+        near = max(step.before.term for step in self._steps) + 1
+        for step in self._examples(step for step in self._steps if step.before.term):
+            term = step.before.term
+            for name, number in sorted(self._searched.quantities(step.before)):
+                if type(number) is not int or number not in (term - 1, term) or not _PLAIN_NAME.fullmatch(name):
+                    continue
+                course = partial(self._course_with_more, step, name)
+                far = course(NEVER)
+                if far not in (None, course(near)) and all(course(NEVER + k) == far for k in range(1, _PHASES)):
+                    yield name
+
+    def _course_with_more(self, step: _Step, name: str, jump: int) -> Hashable:
+        def increase(process: CheckedProcess) -> None:
+            attribute, key = _PLAIN_NAME.findall(name)[0]
+            values = vars(process.actor) if attribute else process.disk
+            if type(values.get(attribute or key)) is int:
+                values[attribute or key] += jump
+
+        return self._course(step.before, self._take(step.before, step.move, increase), self._scratch)
 
     def _lasting_or_unknown(self, step: _Step, courses: set[Hashable], jump: int, period: int) -> set[Hashable]:
         """The search may have met the same course for another reason, such as a planned handover."""
@@ -117,11 +149,18 @@ class _Trials:
         if late.after.timers == outcome.after.timers and late.after.key != outcome.after.key:
             yield from ((step, late.after, step.move) for step in self._from[outcome.after])
 
-    def _take(self, local: LocalState, move: ActorMove) -> MoveOutcome:
+    def _take(
+        self, local: LocalState, move: ActorMove, prepare: Callable[[CheckedProcess], None] | None = None
+    ) -> MoveOutcome:
         check_deadlines()
         scratch = self._scratch
         with suppress(ModelMistake, Retuned), ROW_LOCK, capture_output(), closing(scratch.replay(local)) as process:
-            return scratch.take(local, process, move)
+            if prepare is not None:
+                prepare(process)
+            outcome = scratch.take(local, process, move)
+            if outcome.after is not None:  # its history does not tell what was prepared
+                scratch.note_quantities(outcome.after, process)
+            return outcome
         return MoveOutcome(move, None)
 
     def _examples(self, steps: Iterable[_Step]) -> list[_Step]:
