@@ -128,3 +128,10 @@ def test_a_long_timeout_of_a_program_gets_no_proof(is_long: str) -> None:
         "uniqueness"
     )
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("slot", some([10, 5, 7], 1))
+def test_turns_by_the_clock_are_no_long_timeout(slot: int) -> None:
+    turn = f"setattr(self, 'is_busy', age // {slot} % 3 == 2 and age % {slot} < 4)"
+    question = Question(PROGRAM.format(ticks=0, is_long=turn)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

@@ -176,6 +176,10 @@ SPELLINGS = {
     "decay": {"start": "1e-5", "step": "self.x *= 0.99", "is_over": "self.x < 1e-5 * 0.99**K"},
     "quotient": {"is_over": "divmod(self.x, K)[0]"},
     "excess": {"is_over": "max(0, self.x + 1 - K) > 0"},
+    "nested": {"start": "dict(k=0)", "step": "self.x['k'] += 1", "is_over": "divmod(self.x['k'], K)[0]"},
+    "local of a loop": {"start": "k = 0", "step": "k += 1", "is_over": "divmod(k, K)[0]"},
+    "phase": {"is_over": "int(self.x / K) == 1"},
+    "mask": {"is_over": "self.x & (2 ** (K.bit_length() - 1) - 1) == 0"},
     "library": {"start": "queue.Queue(K)", "step": "self.x.put(None)", "is_over": "self.x.full()"},
 }
 CASES = [(one, how) for how in SPELLINGS for one in ELECTIONS if "loop" not in how or "{loop}" in ELECTIONS[one]]
@@ -273,4 +277,30 @@ def test_more_faults_hide_no_short_count(spelling: str) -> None:
 def test_code_may_rely_on_a_clock_that_starts_at_zero(step: str) -> None:
     source = HEAD + ELECTIONS["last tick of an actor"]
     question = Question(source.format(count=0, **PLAIN | {"step": step, "is_over": "False"})).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+POLLING = """
+from conclave import Actor, Param
+
+
+class M(Actor):
+    n = Param(2)
+
+    def on_start(self):
+        self.elapsed = 0
+        self.set_timer("poll", 1)
+
+    def on_timeout(self, timer):
+        self.elapsed += 1
+        if self.elapsed >= {polls}:
+            self.elapsed = 0
+            self.term += 1
+        self.set_timer("poll", {wait})
+"""
+
+
+@pytest.mark.parametrize(("polls", "wait"), some([(10, "1"), (7, "2"), (1, "self.choose(range(1, 2**self.term))")], 1))
+def test_a_bounded_wait_within_each_term_leaves_the_proof(polls: int, wait: str) -> None:
+    question = Question(POLLING.format(polls=polls, wait=wait) + BOUND).given(crashes=1).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

@@ -142,7 +142,7 @@ class _Observer:
                 node.left, *node.comparators = self._compared([left, *others], names)
             case ast.Compare(left, [ast.In() | ast.NotIn()], [choices]):
                 node.left, *node.comparators = self._compared([left, choices], [_MEMBERSHIP])
-            case ast.BinOp(left, ast.Mod() | ast.FloorDiv(), right):
+            case ast.BinOp(left, ast.Mod() | ast.FloorDiv() | ast.BitAnd(), right):
                 node.left, node.right = self._compared([left, right], ["ge"])
             case ast.Subscript(table, key, ast.Load()) if not isinstance(key, _FIXED_KEYS):
                 node.value, node.slice = self._compared([table, key], ["eq"], _TABLE)

@@ -12,6 +12,7 @@ The same exchange of code lets actors show their comparisons for a while (``show
 from __future__ import annotations
 
 import ast
+import ctypes
 import dis
 import gc
 import inspect
@@ -21,7 +22,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, nullcontext
 from functools import cache, lru_cache
 from itertools import pairwise
-from types import CodeType, FrameType, FunctionType
+from types import CodeType, CoroutineType, FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import Position
@@ -260,3 +261,15 @@ def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, s
         if new_size == size:
             return live
         size = new_size
+
+
+def awaited_frames(coroutine: Any) -> Iterator[FrameType]:
+    while type(coroutine) is CoroutineType and coroutine.cr_frame is not None:
+        yield coroutine.cr_frame
+        coroutine = coroutine.cr_await
+
+
+def set_variable(frame: FrameType, name: str, value: Any) -> None:
+    frame.f_locals[name] = value
+    if sys.version_info < (3, 13):  # f_locals is a copy
+        ctypes.pythonapi.PyFrame_LocalsToFast(ctypes.py_object(frame), 0)

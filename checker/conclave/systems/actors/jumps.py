@@ -3,6 +3,7 @@
 If it then takes another course, a threshold lies in between, whatever formula computes it.
 """
 
+import math
 import re
 from bisect import bisect_left
 from collections import defaultdict
@@ -15,16 +16,17 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.durations import NEVER
-from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
+from conclave.systems.actors.frames import set_variable, variables_of
+from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorMove, CheckedProcess
 from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
 from conclave.systems.actors.sandbox import Retuned, capture_output
 
 _MAX_GROWTH = 2_000
-"""Objects. A step that stores something for each missed tick would make further trials too costly."""
-_PLAIN_NAME = re.compile(r"self\.(?:(\w+)$|disk\['(\w+)'\])")
+"""Objects."""
+_PATH = re.compile(r"\w+(\.\w+|\['\w+'\])*")
 _PHASES = 7
-"""A course that is periodic, as with a rotating leader, is unlikely to be taken after so many different jumps."""
+"""A course that is periodic, as with a rotating leader, is unlikely to be taken in so many terms in a row."""
 
 
 class _Step(NamedTuple):
@@ -62,7 +64,6 @@ class _Trials:
         steps = [_Step(local, one.move, one) for local, one in behavior.outcomes() if one.move and one.after]
         steps = [step for step in steps if not behavior.is_built_in(step.before.me)]
         self._courses = {id(step.outcome): self._course(step.before, step.outcome, behavior) for step in steps}
-        self._known = set(self._courses.values())
         self._from = defaultdict[LocalState | None, list[_Step]](list)
         self._receipts = defaultdict[Hashable, list[_Step]](list)
         for step in steps:
@@ -72,53 +73,58 @@ class _Trials:
         self.readings = self._examples(step for step in steps if behavior.has_stopwatches or _reads_clock(step))
 
     def duration(self, step: _Step, known: int, factor: int) -> int:
-        shorter = known + 1
         met = set[Hashable]()
-        while shorter < NEVER:
-            jump = min(factor * shorter, NEVER)
-            courses = self._courses_after(step, jump)
+        for jump in _jumps(factor * (known + 1), factor):
+            courses = self._courses_after(step, jump) - met
             if None in courses:
                 break
-            if courses:
-                courses -= self._courses_after(step, shorter) | met
-            if news := self._lasting_or_unknown(step, courses, jump, known):
-                known = bisect_left(range(jump), True, shorter, key=partial(self._leads_to, step, news)) - 1
+            if courses and (news := courses - self._courses_after(step, known + 1)):
+                known = max(known, self._shortest_jump(step, news, jump) - 1)
             met |= courses
-            shorter = jump
         return known
 
+    def _shortest_jump(self, step: _Step, courses: set[Hashable], longest: int) -> int:
+        """Return by when each course has occurred. Bisection alone would miss the first turn of a periodic one."""
+        shorter = 0
+        for jump in (min(one, longest) for one in _jumps(1, 1.05)):
+            missing = courses - self._courses_after(step, jump)
+            if not missing or jump == longest:
+                break
+            courses = missing
+            shorter = jump
+        return bisect_left(range(jump), True, shorter, key=lambda one: courses <= self._courses_after(step, one))
+
     def terms_with_thresholds(self) -> Iterator[str]:
-        """A small jump already passes the terms of the others, which is no threshold."""
-        near = max(step.before.term for step in self._steps) + 1
-        for step in self._examples(step for step in self._steps if step.before.term):
+        states = self._searched.states.values()
+        last_term = max(local.term for local in states)
+        larger = {name for local in states for name, number in self._searched.quantities(local) if number > last_term}
+        names = {name for step in self._steps for name in self._rising(step)} - larger
+        latest = sorted((step for step in self._steps if step.before.term), key=lambda step: step.before.term)
+        for step in {self._courses[id(step.outcome)]: step for step in latest}.values():
             term = step.before.term
             for name, number in sorted(self._searched.quantities(step.before)):
-                if type(number) is not int or number not in (term - 1, term) or not _PLAIN_NAME.fullmatch(name):
-                    continue
-                course = partial(self._course_with_more, step, name)
-                far = course(NEVER)
-                if far not in (None, course(near)) and all(course(NEVER + k) == far for k in range(1, _PHASES)):
+                is_like_term = type(number) is int and number in (term - 1, term) and name in names
+                if is_like_term and self._has_threshold(step, name, last_term + 1):
                     yield name
 
-    def _course_with_more(self, step: _Step, name: str, jump: int) -> Hashable:
-        def increase(process: CheckedProcess) -> None:
-            attribute, key = _PLAIN_NAME.findall(name)[0]
-            values = vars(process.actor) if attribute else process.disk
-            if type(values.get(attribute or key)) is int:
-                values[attribute or key] += jump
+    def _rising(self, step: _Step) -> Iterator[str]:
+        old = dict(self._searched.quantities(step.before))
+        new = self._searched.quantities(step.outcome.after or step.before)
+        return (name for name, number in new if number > old.get(name, 0) and _PATH.fullmatch(name))
 
-        return self._course(step.before, self._take(step.before, step.move, increase), self._scratch)
+    def _has_threshold(self, step: _Step, name: str, near: int) -> bool:
+        def course(jump: int) -> Hashable:
+            outcome = self._take(step.before, step.move, partial(_increase, name, jump))
+            return None if _is_costly(step.before, outcome) else self._course(step.before, outcome, self._scratch)
 
-    def _lasting_or_unknown(self, step: _Step, courses: set[Hashable], jump: int, period: int) -> set[Hashable]:
-        """The search may have met the same course for another reason, such as a planned handover."""
-        lasting = courses & self._known
-        for phase in range(1, _PHASES):
-            if lasting:
-                lasting &= self._courses_after(step, jump + phase * max(period, 1))
-        return lasting | (courses - self._known)
-
-    def _leads_to(self, step: _Step, courses: set[Hashable], jump: int) -> bool:
-        return courses <= self._courses_after(step, jump)
+        usual = course(near)  # to pass the terms of the others is no threshold
+        for jump in _jumps(2 * near, 2):
+            far = course(jump)
+            if far is None:
+                break
+            if far != usual and all(course(jump + phase) == far for phase in range(1, _PHASES)):
+                return True
+        return False
 
     def _courses_after(self, first: _Step, jump: int) -> set[Hashable]:
         """Return the changed courses of a step, and of those that its values reach. None stands for too much growth."""
@@ -133,7 +139,7 @@ class _Trials:
             late = self._take(local, _delayed(move, jump) if local.me == first.before.me else move)
             if late.after is None:
                 continue
-            if late.after.size > local.size + _MAX_GROWTH:
+            if _is_costly(local, late):
                 return {None}
             courses |= {self._course(step.before, late, self._scratch)} - {expected}
             if depth < self._depth:
@@ -183,6 +189,36 @@ class _Trials:
         written = {(name, value) for name, value in written if not name.startswith(IN_TEXT) and not is_size(name)}
         changes = frozenset((name, value) if type(value) is Stage else name for name, value in written)
         return before.me, before.leader, after.leader, changes
+
+
+def _is_costly(before: LocalState, outcome: MoveOutcome) -> bool:
+    """A step may store something for each missed tick, or choose among exponentially many delays."""
+    has_grown = outcome.after is not None and outcome.after.size > before.size + _MAX_GROWTH
+    return has_grown or math.prod(outcome.options) > MAX_OUTCOMES
+
+
+def _jumps(jump: int, factor: float) -> Iterator[int]:
+    while jump < NEVER:
+        yield jump
+        jump = math.ceil(jump * factor)
+    yield NEVER
+
+
+def _increase(name: str, jump: int, process: CheckedProcess) -> None:
+    """Add to a number such as ``self.disk['term']``, if only variables, attributes and dictionaries lead to it."""
+    *path, last = re.findall(r"\w+", name)
+    values, frames = process.scopes()
+    for frame in frames:
+        if path == [frame.f_code.co_name] and type(number := variables_of(frame).get(last)) is int:
+            set_variable(frame, last, number + jump)
+            return
+    if path:
+        values = values | {frame.f_code.co_name: variables_of(frame) for frame in frames} | {"self": process.actor}
+    for key in path:
+        owner = process.disk if key == "disk" else values.get(key)
+        values = owner if type(owner) is dict else getattr(owner, "__dict__", {})
+    if type(values) is dict and type(values.get(last)) is int:
+        values[last] += jump
 
 
 def _reads_clock(step: _Step) -> bool:

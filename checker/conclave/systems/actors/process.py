@@ -16,10 +16,12 @@ from copy import deepcopy
 from dataclasses import dataclass
 from enum import Enum, IntEnum
 from random import Random
+from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.systems.actors.actor import election_view, state_of
 from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.frames import awaited_frames
 from conclave.systems.actors.line_tracer import LineTracer
 from conclave.systems.actors.runtime import Runtime, WaitKind
 from conclave.systems.actors.snapshot import Snapshot
@@ -197,6 +199,10 @@ class CheckedProcess(Runtime):
     def version_of(self, function: Any, sees_all: bool) -> Any:
         """Return the copy of an invariant that belongs to this process. Actors share one."""
         return function
+
+    def scopes(self) -> tuple[dict[str, Any], list[FrameType]]:
+        """Return the global variables that belong to this process alone, and its suspended calls."""
+        return {}, [*awaited_frames(self.task)]
 
     def machine_view(self) -> MachineView:
         return MachineView()

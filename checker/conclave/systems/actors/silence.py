@@ -1,10 +1,11 @@
 """Runs an actor that hears nothing, without any bound, to see whether it does something that a search has not met."""
 
+import math
 from collections.abc import Hashable, Iterable, Iterator
 from contextlib import closing
 
 from conclave.language.tables import ROW_LOCK
-from conclave.systems.actors.local import Behavior, LocalState, MoveOutcome, ignoring_bounds
+from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorEvent, ActorMove, Clock, EventKind
 from conclave.systems.actors.runtime import MAX_TICKS
 from conclave.systems.actors.sandbox import capture_output
@@ -55,6 +56,8 @@ def _silent_steps(behavior: Behavior, local: LocalState) -> Iterator[tuple[Hasha
             outcome = behavior.take(local, process, ActorMove(event))
             yield from ((effect, ticks) for effect in _effects(local, outcome))
             if outcome.after is None or any(left > _LONGEST_BACKOFF for _, left in outcome.ticks):
+                return
+            if math.prod(outcome.options) > MAX_OUTCOMES:  # a random backoff would fill the memory with its options
                 return
             local = outcome.after
             due |= {name: ticks + (left or 1) for name, left in ({timer: 0} | process.ticks).items()}

@@ -745,6 +745,9 @@ class ProgramProcess(VirtualProcess):
     def locals(self) -> Locals:
         return Locals(self)
 
+    def scopes(self) -> tuple[dict[str, Any], list[FrameType]]:
+        return self.globals, [*self.locals.frames()]
+
     def version_of(self, function: Any, sees_all: bool) -> Any:
         """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""
         own = inspect.getattr_static(type(self.actor), function.__name__, function)
