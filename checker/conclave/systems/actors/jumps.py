@@ -21,9 +21,9 @@ from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, LocalState, Mo
 from conclave.systems.actors.process import ActorMove, CheckedProcess
 from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
 from conclave.systems.actors.sandbox import Retuned, capture_output
+from conclave.systems.actors.snapshot import Snapshot
 
-_MAX_GROWTH = 2_000
-"""Objects."""
+_MAX_NEW_OBJECTS = 2_000
 _PATH = re.compile(r"\w+(\.\w+|\['\w+'\])*")
 _PHASES = 7
 """A course that is periodic, as with a rotating leader, is unlikely to be taken in so many terms in a row."""
@@ -48,7 +48,7 @@ def longest_jump(behavior: Behavior, known: int, factor: int = 2, depth: int = 4
 
 
 def term_with_threshold(behavior: Behavior) -> str | None:
-    """Return the name of an attribute or entry of the disk that follows the term, and matters if it is far higher."""
+    """Return the name of a variable that follows the term, and matters if it is far higher."""
     if not any(local.term for local in behavior.states.values()):
         return None
     return next(_Trials(behavior, depth=1).terms_with_thresholds(), None)
@@ -149,7 +149,7 @@ class _Trials:
     def _sequels(self, outcome: MoveOutcome, late: MoveOutcome) -> Iterator[tuple[_Step, LocalState, ActorMove]]:
         assert outcome.after is not None and late.after is not None
         for sent, (_, message) in zip(outcome.sent, late.sent, strict=False):
-            if message.value != sent[1].value:
+            if Snapshot({}).freeze(message.value) != Snapshot({}).freeze(sent[1].value):
                 for step in self._examples(self._receipts[sent]):
                     yield step, step.before, step.move._replace(event=step.move.event._replace(payload=message))
         if late.after.timers == outcome.after.timers and late.after.key != outcome.after.key:
@@ -193,7 +193,7 @@ class _Trials:
 
 def _is_costly(before: LocalState, outcome: MoveOutcome) -> bool:
     """A step may store something for each missed tick, or choose among exponentially many delays."""
-    has_grown = outcome.after is not None and outcome.after.size > before.size + _MAX_GROWTH
+    has_grown = outcome.after is not None and outcome.after.size > before.size + _MAX_NEW_OBJECTS
     return has_grown or math.prod(outcome.options) > MAX_OUTCOMES
 
 
