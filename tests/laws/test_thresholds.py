@@ -304,3 +304,10 @@ class M(Actor):
 def test_a_bounded_wait_within_each_term_leaves_the_proof(polls: int, wait: str) -> None:
     question = Question(POLLING.format(polls=polls, wait=wait) + BOUND).given(crashes=1).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize("name", some(["num_requests", "unfinished_tasks", "_sequence_generator"], 1))
+def test_a_count_may_have_the_name_of_a_librarys_statistic(name: str) -> None:
+    source = counting("last tick of a program", "function", 5000).source
+    question = Question(source.replace("self.x", f"self.{name}")).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)

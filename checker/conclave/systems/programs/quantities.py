@@ -18,20 +18,27 @@ from conclave.systems.programs.process import ProgramProcess, as_guest
 
 _STAND_INS = {module.__name__ for module in (library, rewriting, set_order, threads)}
 """The modules of Conclave whose objects hold a program's own data."""
-_IRRELEVANT = ("__builtins__", "num_requests", "num_connections", "unfinished_tasks", "_sequence_generator")
-"""Among them are the statistics of urllib3's pools of connections, and the serial numbers of ``sched``."""
+_STATISTICS = {
+    "urllib3.connectionpool": ("num_requests", "num_connections"),
+    "queue": ("unfinished_tasks",),
+    "sched": ("_sequence_generator",),
+}
+"""Attributes that grow without consequence, by the module of their object's class."""
 
 
 def quantities_of(process: ProgramProcess) -> list[Quantity]:
     if process.actor is None:
         return []
     shared = process.modules.journal.shared
-    harmless = (*_IRRELEVANT, *process.config.classes[process.me].harmless)
+    harmless = ("__builtins__", *process.config.classes[process.me].harmless)
     endings = tuple(ending for name in harmless for ending in (f".{name}", f"[{name!r}]"))
+    statistics = set[str]()
 
     def is_skipped(name: str, value: Any) -> bool:
-        if name.endswith(endings) or name in harmless:
+        if name.endswith(endings) or name in harmless or name in statistics:
             return True
+        for attribute in _STATISTICS.get(str(type(value).__module__), ()):
+            statistics.add(f"{name}.{attribute}")
         return type(value) not in PLAIN and (id(value) in shared or _is_foreign(value))
 
     with as_guest(process.machine):
