@@ -119,7 +119,7 @@ def _with_room(check: Check, names: list[str], found: Run) -> Run:
     from conclave.checking.further.wider_horizons import search_wider
 
     wider = search_wider(check, found, names, 2)
-    if wider is None or (wider.holds and not has_grown(found, wider)):
+    if wider is None or (wider.holds and not has_grown(found, wider) and not variety_in(wider).has_far_threshold):
         return found
     return wider
 

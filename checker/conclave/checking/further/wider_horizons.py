@@ -139,7 +139,8 @@ def _growing(earlier: Run, found: Run, names: list[str]) -> list[str]:
     """Return the properties that a still wider search may refute."""
     has_not_moved = bool(ceilings_of(found.model)) and cost_of(found) == cost_of(earlier)
     falls_short = not found.is_complete and not variety_in(earlier).contents <= variety_in(found).contents
-    if has_not_moved or falls_short or has_grown(earlier, found) or any(verdict.outrun for verdict in found.verdicts):
+    may_grow = has_grown(earlier, found) or variety_in(found).has_far_threshold
+    if has_not_moved or falls_short or may_grow or any(verdict.outrun for verdict in found.verdicts):
         return names
     return [TIME_LIMIT] if TIME_LIMIT in names and found.is_complete and _outage(found) != _outage(earlier) else []
 

@@ -56,7 +56,7 @@ def is_worth_widening(model: Model, found: Run) -> bool:
     if is_small(found) or timing_of(model).leader_within is not None:
         return True
     variety = variety_in(found)
-    if not variety.contents or variety.gaps or variety.has_last_phase:
+    if not variety.contents or variety.has_far_threshold or variety.has_last_phase:
         return True
     leaves = [*leaves_of(model)]
     if len(leaves) > 2 or any(model.variables[leaf.variable].width > len(parties(model)) for leaf in leaves):
@@ -70,10 +70,7 @@ def is_small(found: Run) -> bool:
 
 
 def has_grown(earlier: Run, found: Run) -> bool:
-    """The gaps to thresholds are new while they shrink."""
-    old = variety_in(earlier)
-    new = variety_in(found)
-    return bool(new.contents - old.contents or new.gaps - old.gaps)
+    return not variety_in(found).contents <= variety_in(earlier).contents
 
 
 def cost_of(found: Run) -> int:
@@ -119,7 +116,7 @@ def variety_of(reached: ReachedStates) -> Variety:
         tables = [reached.columns(states, memory) for memory in alike]
         contents |= {(names, row) for row in _distinct(np.column_stack([table, *affected]) for table in tables)}
         has_last_phase |= _distinct(tables) != _distinct(table[is_below] for table in tables)
-    return Variety(frozenset(contents), frozenset(system.unmet_thresholds), len(states), has_last_phase)
+    return Variety(frozenset(contents), system.terms.has_far_threshold, len(states), has_last_phase)
 
 
 def _distinct(tables: Iterable[Words]) -> set[tuple[int, ...]]:

@@ -16,7 +16,6 @@ from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, WideSetType
-from conclave.language.data.lifted_bounds import ceilings_of
 from conclave.semantics.compiler.conversion import (
     ConversionError,
     count_present,
@@ -74,8 +73,10 @@ from conclave.semantics.compiler.typed_values import (
     unwrap,
 )
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Sort, cells_in, postorder
-from conclave.semantics.transitions.substitution import substitute
+from conclave.semantics.transitions.expr import Expr
+
+_MAX_ROUNDED = 2.0**62
+"""No integer of a model is as large."""
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""
@@ -94,7 +95,6 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
                 raise node.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method")
             return evaluator.truth(result, node)
 
-    _record_threshold(evaluator, a, b)
     if relation == "==":
         return equal(evaluator, a, b, node)
     if relation == "!=":
@@ -103,24 +103,6 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
     if relation in (">", ">="):
         a, b = b, a
     return _less(evaluator, a, b, strict=relation in ("<", ">"), node=node)
-
-
-def _record_threshold(evaluator: Evaluator, a: Any, b: Any) -> None:
-    """Record by how much a spread or a ceiling keeps the sides of a comparison apart, as in ``term - epoch > 30``."""
-    cells = evaluator.context.cells
-    are_counters = has_type(a, types.CounterType) and has_type(b, types.CounterType)
-    if not are_counters and not (has_type(a, types.IntType) and has_type(b, types.IntType)):
-        return
-    sides = [a.leaf, b.leaf]
-    is_bounded = are_counters and max(a.leaf.low, b.leaf.low) > 1
-    is_bounded |= bool(cells.differences) and not cells.differences.isdisjoint(postorder(sides))
-    for (name, leaf), ceiling in ceilings_of(evaluator.model).items():
-        if (cell := cells.places[name].rows[0][leaf]) in cells_in([a.leaf, b.leaf]):
-            below_ceiling = {cell: evaluator.terms.cell(cell, 0, ceiling, Sort.INT)}
-            sides = [substitute(evaluator.terms, side, below_ceiling, {}) for side in sides]
-            is_bounded = True
-    if is_bounded and (gap := max(side.low for side in sides) - min(side.high for side in sides)) >= 0:
-        cells.unmet_thresholds.add(gap)
 
 
 def entries_of(evaluator: Evaluator, value: Any) -> Entries:
@@ -161,6 +143,8 @@ def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[E
             f"{describe(b if is_counter(a) else a)} cannot be compared with {kind}: a Counter keeps only differences",
             f"compare two of {kind}; where there may be none yet, declare Optional({kind})",
         )
+    offset = max(a.leaf.low, b.leaf.low)  # as in term > epoch + 30
+    evaluator.terms.has_far_threshold |= offset > 1 and offset >= min(a.type.spread, b.type.spread)
     return a.leaf, b.leaf
 
 
@@ -227,7 +211,7 @@ def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: N
     float_is_left = is_float(a)
     real = a.value if float_is_left else b.value
     number = evaluator.number(b if float_is_left else a, node)
-    if not number.low <= real <= number.high:
+    if not abs(real) < _MAX_ROUNDED:
         return terms.bool(real < number.low if float_is_left else number.high < real)
 
     # For an integer k, 2.5 < k means 2 < k, and 2.5 <= k means 3 <= k. With the float on the right, it is the

@@ -66,9 +66,6 @@ class Cells:
     possible_bits: dict[int, int] = field(default_factory=dict)
     """For some cells that hold a set, a mask of the elements that it is assumed to be limited to."""
     inspected_networks: set[str] = field(default_factory=set)
-    differences: set[Expr] = field(default_factory=set)
-    """The results of subtracting one unbounded counter from another."""
-    unmet_thresholds: set[int] = field(default_factory=set)
     meter: Meter = field(default_factory=Meter)
     _reads: dict[int, Expr] = field(default_factory=dict)
     _counted_terms: int = 0

@@ -73,7 +73,8 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
         cells = evaluator.context.cells
         read = (cells.cells[number].variable for number in cells_in([condition.leaf]) if number >= 0)
         is_on_link = not cells.inspected_networks.isdisjoint(read)
-        is_within = evaluator.terms.or_(condition.leaf, _is_below_ceilings(evaluator))
+        with evaluator.terms.in_model_code(False):
+            is_within = evaluator.terms.or_(condition.leaf, _is_below_ceilings(evaluator))
         evaluator.context.bound(is_within, Limit(kind, text, is_on_link=is_on_link))
     return NONE
 

@@ -39,7 +39,7 @@ from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Opaque
 from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
 from conclave.semantics.compiler.typed_values import integer, truth
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Terms, TooLarge
+from conclave.semantics.transitions.expr import Expr, Op, Terms, TooLarge
 
 _BINARY: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,
@@ -148,12 +148,15 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
     if symbol == "*":
         return integer(terms.mul(x, y))
 
+    if symbol in ("**", "<<"):  # a backoff such as 2 ** min(term, 5) stays small, however large the term may be
+        y = terms.narrow(y, y.low, _cap_of(y))
     if symbol == "**" and y.high > MAX_SHIFT:
         raise TooLarge
     if symbol in ("/", "**"):
         return tabulate(evaluator, _BINARY[symbol], [integer(x), integer(y)], node)
 
     if symbol in "&|^":
+        terms.note_bitwise(x, y)
         return integer(bitwise(terms, symbol, x, y))
     if symbol in ("<<", ">>"):
         evaluator.check(terms.le(terms.int(0), y), "a negative shift count", node)
@@ -166,14 +169,20 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
     return integer(terms.floordiv(x, y) if symbol == "//" else terms.mod(x, y))
 
 
+def _cap_of(number: Expr) -> int:
+    """Return the largest value. ``high`` takes no account of a ``min``."""
+    if number.op is Op.ITE:
+        test, *branches = number.args
+        if test.op in (Op.LT, Op.LE) and [*test.args] == branches:
+            return min(branch.high for branch in branches)
+    return number.high
+
+
 def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
     """Unbounded counters (see ``Counter``) allow only a difference and an increment."""
     terms = evaluator.terms
     if op == "-" and is_counter(a) and is_counter(b):
-        difference = integer(terms.counter_distance(*comparable_pair(evaluator, a, b, node)))
-        if not difference.leaf.is_const:
-            evaluator.context.cells.differences.add(difference.leaf)
-        return difference
+        return integer(terms.counter_distance(*comparable_pair(evaluator, a, b, node)))
     if op == "+" and is_counter(a) != is_counter(b):
         counter, addend = (a, b) if is_counter(a) else (b, a)
         counter = evaluator.not_none(counter, "None where a number is needed", node)

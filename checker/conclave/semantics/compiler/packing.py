@@ -36,6 +36,7 @@ def unpack(terms: Terms, value_type: Type, packed: Expr) -> Value:
     for leaf in value_type.scalar_leaves:
         number = terms.add(terms.extract(packed, shift, leaf.bits), terms.int(leaf.low))
         leaves.append(terms.narrow(number, leaf.low, leaf.high))
+        terms.note_unpacked(leaves[-1])
         shift += leaf.bits
 
     def queue(leaf: FifoLeaf, length: Expr, slots: list[Expr]) -> Expr:

@@ -47,9 +47,11 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
 
+    terms.note_listed(value.leaf)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
         _check_row_count(value.leaf.high - value.leaf.low + 1, node)
-        return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
+        with terms.in_model_code(False):
+            return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
     index = scalar_index(terms, value.type, value.leaf)
     indices = range(max(index.low, 0), min(index.high + 1, value.type.size))
     _check_row_count(len(indices), node)

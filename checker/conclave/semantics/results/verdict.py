@@ -107,13 +107,13 @@ class Variety(NamedTuple):
     """What the states of a search say about a wider bound. See ``checking/timing/variety.py``.
 
     contents: the values that the variables of a process have together, under each set of faults.
-    gaps: how far the counters stay from the thresholds that they cannot reach.
+    has_far_threshold: whether the bound may keep a growing number from a threshold.
     situations: how many states there are, apart from their times and messages.
     has_last_phase: whether some of the contents occur in the highest term alone.
     """
 
     contents: frozenset[tuple[tuple[str, ...], tuple[int, ...]]] = frozenset()
-    gaps: frozenset[int] = frozenset()
+    has_far_threshold: bool = False
     situations: int = 0
     has_last_phase: bool = False
 

@@ -113,6 +113,12 @@ class Terms:
         self._junctions: dict[tuple[Op, tuple[Expr, ...]], Expr] = {}
         self.false = self._make(Op.CONST, Sort.BOOL, (), 0, 0, 0)
         self.true = self._make(Op.CONST, Sort.BOOL, (), 1, 1, 1)
+        self.has_far_threshold = False
+        """Whether a bound may keep a growing number from a threshold. See ``compiler/thresholds.py``."""
+
+    def anew(self) -> Terms:
+        """Return an empty factory that simplifies in the same way."""
+        return type(self)()
 
     def _make(
         self, op: Op, kind: Sort, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
@@ -519,10 +525,24 @@ class Terms:
 
     def counter_distance(self, a: Expr, b: Expr) -> Expr:
         """Subtract two unbounded counters. A subclass can observe this, and ``increase_counter``."""
+        self.has_far_threshold = True  # only a widened model follows the distance
         return self.sub(a, b)
 
     def increase_counter(self, counter: Expr, increment: Expr) -> Expr:
         return self.add(counter, increment)
+
+    def in_model_code(self, is_inside: builtins.bool = True) -> AbstractContextManager[None]:
+        """Mark a block whose expressions come from the model's methods, as opposed to the compiler's bookkeeping."""
+        return nullcontext()
+
+    def note_unpacked(self, number: Expr) -> None:
+        """Tell a subclass of a field of a message, or of an element of a queue or bag."""
+
+    def note_bitwise(self, a: Expr, b: Expr) -> None:
+        """Tell a subclass that the bits of two numbers are combined, as opposed to those of sets."""
+
+    def note_listed(self, number: Expr) -> None:
+        """Tell a subclass that Python computes with each value of a number."""
 
     def ignores_bound(self, condition: Expr) -> builtins.bool:
         """Return whether ``within(condition)`` is left out. A subclass may have no need of some bounds."""

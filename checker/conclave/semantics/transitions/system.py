@@ -310,8 +310,6 @@ class TransitionSystem:
     terms: Terms = field(default_factory=Terms)
     inspected_networks: set[str] = field(default_factory=set)
     """Those whose messages or stalls a step or any predicate so far counts or looks at."""
-    unmet_thresholds: set[int] = field(default_factory=set)
-    """For each comparison whose sides a bound keeps apart, the gap. The comparison itself may be folded away."""
     reduction: Reduction | None = None
     ignored: tuple[IgnoredMessages, ...] = ()
     deadlines: Deadlines | None = None

@@ -1,0 +1,112 @@
+"""A timed model that does something new in a far term gets no ✓, however it computes that term."""
+
+from itertools import product
+from random import Random
+
+import pytest
+
+from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
+from tests.laws.relations import require
+from tests.random_cases import some
+
+pytestmark = pytest.mark.soundness
+
+CAMPAIGNS = """
+from conclave import Counter, Election, Map, Network, Optional, Param, Var, receive, timeout, when, within
+
+N = Election.Node
+K = {threshold}
+
+
+def is_far(t):
+    return {formula}
+
+
+def matches(t):
+    match t:
+        case {threshold}:
+            return True
+    return False
+
+
+class M(Election):
+    n = Param(2)
+    Term = {term}
+    term = Map(N, Term)
+    seen = Var(Optional(Term))
+    usurps = Var(bool)
+    net = Network(N, carries=Term)
+
+    @timeout(i=N, after=100)
+    def campaign(self, i):
+        when(i == 0)
+        {bound}
+        self.term[i] += 1
+        self.net.send(i, 1, self.term[i])
+
+    @receive(net)
+    def on_term(self, i, sender, message):
+        if self.seen is not None and is_far({number}):
+            self.usurps = True
+        self.seen = message
+
+    def is_leader(self, i):
+        return i == 0 or self.usurps
+"""
+WITHIN = {"term": "int", "bound": "within(self.term[i] < 3)"}
+NUMBERS = {
+    "term": WITHIN | {"number": "self.term[0]"},
+    "message": WITHIN | {"number": "message"},
+    "copy": WITHIN | {"number": "self.seen"},
+    "distance": {"term": "Counter(spread=3)", "bound": "", "number": "message - self.term[i]"},
+}
+FAR = [
+    "t == K",
+    "t // K == 1",
+    "t // K",
+    "t % K == 0",
+    "not t % K",
+    "t * 7 % (7 * K - 1) == 1",
+    "t >> (K.bit_length() - 1)",
+    "t & (1 << K.bit_length() - 1)",
+    "t / K >= 1",
+    "t * 0.5 >= K / 2",
+    "t >= K - 0.5",
+    "t in (K, 2 * K)",
+    "t not in range(K)",
+    "max(0, t + 1 - K) > 0",
+    "min(t, K - 1) != t",
+    "not K - t",
+    "(t, 0) >= (K, 0)",
+    "{K: True}.get(t, False)",
+    "matches(t)",
+    "t in {K}",
+    "t * t >= K * t",
+    "not (K - 1) // t",
+    "abs(t - K) < 1",
+    "t == (K if t > 0 else 0)",
+]
+HARMLESS = ["t == 0", "t < -5", "t % 2 == (t + 1) % 2", "min(t, 4) > 4", "t // 2 > t", "2 ** min(max(t, 0), 3) > 8 * t"]
+
+
+def campaigns(number: str, formula: str, threshold: int) -> Question:
+    source = CAMPAIGNS.format(threshold=threshold, formula=formula, **NUMBERS[number])
+    return Question(source).given(slow_links=0, latency=0).about("uniqueness")
+
+
+def mixed(numbers: list[str], formulas: list[str], count: int) -> list:
+    pairs = [*product(numbers, formulas)]
+    return some(Random(0).sample(pairs, len(pairs)), count)
+
+
+@pytest.mark.parametrize(("number", "formula"), mixed([*NUMBERS], FAR, 3))
+def test_a_far_threshold_gets_no_proof(number: str, formula: str) -> None:
+    assert answer(campaigns(number, formula, 2)).verdicts["uniqueness"] == VIOLATED
+    question = campaigns(number, formula, Random(number + formula).randint(20_000, 50_000))
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize(("number", "formula"), mixed(["message", "distance"], HARMLESS, 2))
+def test_a_formula_without_a_far_threshold_leaves_the_proof(number: str, formula: str) -> None:
+    question = campaigns(number, formula, 0)
+    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
