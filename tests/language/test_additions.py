@@ -145,7 +145,7 @@ def test_a_possible_override_is_warned_about_until_it_is_marked():
     own, marked = derive(Election, RING)(), derive(Election, "    @override\n" + RING)()
     assert own.reaches(0, 1) and not marked.reaches(0, 1)
     assert ["has_link is taken as the model's own" in one.problem for one in warnings_of(own, marked)] == [True]
-    assert len(warnings_of(derive(Election, OWN_HANG)(), derive(Election, "    cut_links = Param(1, 'mine')")())) == 2
+    assert len(warnings_of(derive(Election, OWN_HANG)(), derive(Election, "    hangs = Param(1, 'mine')")())) == 2
 
 
 def test_a_mix_in_after_the_base_keeps_its_name():

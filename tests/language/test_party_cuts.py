@@ -24,12 +24,14 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.errors import UsageError
 from conclave.regression.faults.faults import faults_of
 from conclave.semantics.compiler.compile import compile_model
 from tests.random_cases import cases, large
+from tests.systems.programs.test_programs import write_program
 
 
 class Monitored(Election):
@@ -217,3 +219,40 @@ def test_a_parameter_of_that_name_stays_the_models_own() -> None:
             return i <= self.party_cuts
 
     assert check(Own, properties="uniqueness", n=2).verdict("uniqueness").is_proof
+
+
+@pytest.mark.parametrize("fault", ["party_cuts", "cut_links", "partial_sends"])
+def test_a_fault_may_be_on_by_default(fault: str) -> None:
+    value = True if fault == "partial_sends" else 1
+    declared = type("Declared", (Monitored,), {fault: Param(value)})(crashes=1)
+    given = Monitored(crashes=1, **{fault: value})
+    assert [rule.name for rule in declared.rules] == [rule.name for rule in given.rules]
+
+
+@pytest.mark.parametrize("fault", ["party_cuts", "cut_links"])
+@pytest.mark.parametrize("is_read", [False, True])
+def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str, is_read: bool) -> None:
+    class Store(Actor):
+        def on_message(self, sender, message):
+            self.send(sender, message)
+
+    class Client(Actor):
+        store = Party("store", actor=Store)
+
+        def on_start(self):
+            self.send(self.store, self.greeting())
+
+        def on_message(self, sender, message):
+            if self.me == 0:
+                self.send(1, message)
+            elif sender == 0:
+                self.leader = 1
+
+    readers = {"party_cuts": lambda self: self.party_cuts, "cut_links": lambda self: self.cut_links}
+    cls = type("Declared", (Client,), {fault: Param(1), "greeting": readers[fault] if is_read else lambda self: 1})
+    assert bool(check(cls, properties="termination", n=2).violated) != is_read
+
+
+def test_a_program_is_told_to_use_partitions(tmp_path) -> None:
+    with pytest.raises(ModelMistake, match="write partitions"):
+        check(write_program(tmp_path, "pass", members="party_cuts = Param(1)"))

@@ -6,12 +6,13 @@ definition inherits nothing, and ``__has_hangs__`` is False, so that older metho
 For shipped models, ``shipped_additions`` supplies the lists and the flags.
 
 A model *opts in* to an addition if it uses one of the names without defining it, calls one through ``super()``, or
-marks one with ``@override``. Its definitions are then ordinary overrides.
+marks one with ``@override``. So does one that only gives a fault another default. Its definitions are then ordinary
+overrides.
 
 The lemmas and measures of a shipped model count as additions without being listed, since only proofs use them.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, cast
@@ -27,12 +28,14 @@ from conclave.language.classes.bytecode import (
 )
 from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
-from conclave.language.classes.referenced_names import names_in, reachable_names
+from conclave.language.classes.referenced_names import names_in, names_in_user_code, reachable_names
 from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.params import Parameter
 
+READ_ELSEWHERE = "__conclave_read_elsewhere__"
+"""Attribute of a generated model: the names in the code that it stands for."""
 _ADDITIONS = "__conclave_additions__"
 _PROOF_MARKS = (LEMMA, END_LEMMA, MEASURE)
 
@@ -135,6 +138,9 @@ def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool
     calls_inherited = any(use.on_base and use.name in once and _is_method(addition, use.name) for use in uses)
     if used - clashes.keys() or calls_inherited:
         return True
+    is_plain_fault = is_environment_class(addition.owner) and not addition.keyword
+    if is_plain_fault and _only_sets_default(cls, addition, clashes):
+        return True
 
     if addition.keyword and any(getattr(getattr(value, RULE_MARK, None), addition.keyword, False) for value in values):
         return True
@@ -142,6 +148,30 @@ def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool
         is_explicit_override(sub, name) or (name not in used and _must_be_override(vars(sub)[name], addition, name))
         for name, sub in clashes.items()
     )
+
+
+def _only_sets_default(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool:
+    """A parameter such as ``party_cuts = Param(1)`` that nothing reads has no purpose but to turn on the fault."""
+    (name, sub), *others = clashes.items()
+    member = vars(sub)[name]
+    original = getattr(addition.owner, name)
+    if others or not isinstance(member, Parameter) or not isinstance(original, Parameter):
+        return False
+    if type(member.default) is not type(original.default) or not addition.is_overridable:
+        return False
+
+    subclasses = addition.user_classes(cls)
+    members = [item for base in subclasses for item in vars(base).items()]
+    is_budget = any(f"{rule}s" == name for rule, _ in members)
+    read = names_in_classes(subclasses) | names_in_user_code(cls) | getattr(cls, READ_ELSEWHERE, set())
+    read |= declaration_dependencies([value for _, value in members if isinstance(value, Domain)])
+    return not is_budget and name not in read
+
+
+def names_in_classes(classes: Iterable[type]) -> set[str]:
+    """Texts count, too, because of ``getattr``."""
+    codes = [function.__code__ for function in functions_of(classes)]
+    return {name for code in codes for name in (*names_in(code), *code.co_consts) if isinstance(name, str)}
 
 
 def _is_method(addition: Addition, name: str) -> bool:
@@ -255,13 +285,8 @@ def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str,
     original = getattr(addition.owner, name)
     parameters = [member for member in addition.names if _is_parameter(addition, member)]
 
-    is_flag = all(isinstance(one, Parameter) and type(one.default) is bool for one in (member, original))
-    if (is_flag or _is_int_parameter(member)) and name in parameters and clashes.keys() == {name}:
-        subclasses = addition.user_classes(cls)
-        read = {used for function in functions_of(subclasses) for used in names_in(function.__code__)}
-        declarations = [value for sub in subclasses for value in vars(sub).values() if isinstance(value, Domain)]
-        return "" if name in read | declaration_dependencies(declarations) else "nothing reads it"
-
+    if _only_sets_default(cls, addition, clashes):
+        return "nothing reads it"
     if not isinstance(member, FunctionType) or not isinstance(original, FunctionType):
         return ""
     if hasattr(original, RULE_MARK):

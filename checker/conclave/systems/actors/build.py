@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
-from conclave.language.compatibility.additions import additions_of
+from conclave.language.compatibility.additions import READ_ELSEWHERE, additions_of, names_in_classes
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.faults.partial_sends import PARTIAL_SENDS
 from conclave.language.faults.party_cuts import PARTY_CUTS
@@ -58,6 +59,11 @@ def build_model_class(cls: type[Actor], kind: SubjectKind) -> type[Model]:
 
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
+    classes = [base for member in (cls, *party_classes(cls)) for base in member.__mro__ if is_user_class(base)]
+    body[READ_ELSEWHERE] = names_in_classes(classes)
+    if PARTY_CUTS in declared.keys() - body[READ_ELSEWHERE] and system.party_cuts is None:
+        remedy = "write partitions, which also cuts a program off from a party"
+        raise ModelMistake(f"{cls.__name__} has no fault {PARTY_CUTS}", remedy, declared[PARTY_CUTS].position)
     body[FACETS] = kind.facets
     return new_model_class(
         cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=kind.binder_for
