@@ -79,6 +79,13 @@ def test_a_long_timeout_gets_no_proof(is_long: str, judge: str) -> None:
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 
+@pytest.mark.parametrize("is_long", some(["age > SETTINGS['down']", *TESTS[:-1]], 2))
+def test_a_timeout_in_milliseconds_gets_no_proof(is_long: str) -> None:
+    ticks = Random(is_long).choice([60_000, 3_600_000, 86_400_000])
+    question = Question(STANDBY.format(ticks=ticks, is_long=is_long, **JUDGES["witness"])).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
 @pytest.mark.parametrize("waits", some([5, 4, 8], 1))
 def test_waits_in_a_row_add_up(waits: int) -> None:
     is_down = " and ".join(["await self.ask(4)"] * waits)

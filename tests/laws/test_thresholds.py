@@ -167,6 +167,7 @@ SPELLINGS = {
     "table": {"is_over": "{K: True}.get(self.x)"},
     "function": {"start": "K + 9", "step": "self.x -= 1", "is_over": "operator.eq(self.x, 9)"},
     "text": {"start": "'n:10'", "step": "self.x = f'n:{int(self.x[2:]) + 1}'", "is_over": "self.x == f'n:{K + 10}'"},
+    "numeral": {"is_over": "str(self.x) == str(K)"},
     "dots": {"start": "''", "step": "self.x += '.'", "is_over": "self.x[K - 1 :]"},
     "iterator": {"start": "iter(range(K))", "step": "pass", "is_over": "next(self.x, None) is None"},
     "ticket": {"start": "itertools.count(10)", "step": "pass", "is_over": "operator.eq(next(self.x), K + 10)"},
@@ -231,7 +232,7 @@ def test_a_statistic_has_to_be_declared_harmless(harmless: str, expected: str) -
     some(
         [
             "if self.me and self.x % K == 0: print(self.x)",
-            "assert self.x < 2**16",
+            "assert self.x < 2**31",
             "assert all(map(str.isidentifier, locals()))",
         ],
         1,
@@ -240,6 +241,13 @@ def test_a_statistic_has_to_be_declared_harmless(harmless: str, expected: str) -
 def test_a_harmless_habit_leaves_the_proof(habit: str, election: str) -> None:
     question = with_line(election, habit)
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+
+
+@pytest.mark.parametrize("election", some(COUNTING_TERMS, 1))
+@pytest.mark.parametrize("spelling", some(["numeral", "equal", "remainder"], 1))
+def test_a_very_late_term_gets_no_proof(spelling: str, election: str) -> None:
+    question = counting(election, spelling, Random(election + spelling).randint(2**16, 2**28))
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 
 @pytest.mark.parametrize("count", some([600, 5000], 1))

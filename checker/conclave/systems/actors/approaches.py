@@ -8,12 +8,10 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.systems.actors.comparisons import Comparison, Site
+from conclave.systems.actors.runtime import MAX_TICKS
 
 Observation = tuple[int, Comparison]
 """A comparison with its *age*: how many ticks, terms or steps lie between it and the horizon."""
-
-_NEVER = 50_000
-"""A threshold that is so many rounds away only guards against an overflow."""
 
 
 class Approach(NamedTuple):
@@ -53,11 +51,12 @@ class Approach(NamedTuple):
 
 
 def approaches_in(observations: Iterable[Observation]) -> Iterator[Approach]:
+    """A threshold that is further away than the longest timer only guards against an overflow."""
     by_site = defaultdict[Site, set[Observation]](set)
     for age, comparison in observations:
         by_site[comparison.site].add((age, comparison))
     for (file, line, _), uses in sorted(by_site.items()):
-        yield from (one for one in _of_operator(Position(file, line, 1), uses) if one.rounds_left <= _NEVER)
+        yield from (one for one in _of_operator(Position(file, line, 1), uses) if one.rounds_left <= MAX_TICKS)
 
 
 def _of_operator(position: Position, uses: set[Observation]) -> Iterator[Approach]:

@@ -91,6 +91,8 @@ def _number(value: Any) -> float | None:
     cls = type(value)
     if cls is not bool and issubclass(cls, int):
         value = int.__int__(value)
+    elif cls in (str, bytes) and value.isascii() and value.isdigit():  # as stores return their numbers
+        value = float(value)
     elif cls.__name__ == "timedelta":  # a program has its own copies of these classes
         value = value.total_seconds()
     elif cls.__name__ in ("Decimal", "Fraction"):

@@ -19,7 +19,7 @@ from conclave.systems.actors.local import Behavior
 from conclave.systems.actors.process import Clock
 
 NEVER = 50_000
-"""Ticks. No ``last_tick`` is twice as late, and such a number stands for "never"."""
+"""Ticks. Such a constant may stand for "never", so only its effect on a step makes it a duration."""
 _OPERATORS: dict[type, Any] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,

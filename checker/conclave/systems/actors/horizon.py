@@ -9,7 +9,7 @@ from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.systems.actors.binding import bound_anew
 from conclave.systems.actors.counts import extension_for_counts
-from conclave.systems.actors.durations import longest_duration
+from conclave.systems.actors.durations import NEVER, longest_duration
 from conclave.systems.actors.endless import simulate
 from conclave.systems.actors.jumps import longest_jump
 from conclave.systems.actors.last_tick import (
@@ -41,7 +41,8 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
         plain = longest_duration(model._tables.behavior)
         ticks, position = _longest_wait(model, plain)
         needed = last_tick_for(ticks)
-        stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
+        remedy = f"give last_tick={needed}" if ticks < NEVER else 'check a shorter one, write math.inf for "never"'
+        stop = too_early(model.last_tick, plural(ticks, "tick"), position, remedy)
         if ticks > plain.length:
             stop = by_later_test(stop)
         if needed <= model.last_tick:

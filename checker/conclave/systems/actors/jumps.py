@@ -5,11 +5,13 @@ If it then takes another course, a threshold lies in between, whatever formula c
 
 import math
 import re
+import time
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import closing, suppress
 from functools import partial
+from itertools import chain
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
@@ -20,10 +22,13 @@ from conclave.systems.actors.frames import set_variable, variables_of
 from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorMove, CheckedProcess
 from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
+from conclave.systems.actors.runtime import MAX_TICKS
 from conclave.systems.actors.sandbox import Retuned, capture_output
 from conclave.systems.actors.snapshot import Snapshot
 
 _MAX_NEW_OBJECTS = 2_000
+_FAR_FACTOR = 8
+_MAX_TRIAL_SECONDS = 0.5
 _PATH = re.compile(r"\w+(\.\w+|\['\w+'\])*")
 _PHASES = 7
 """A course that is periodic, as with a rotating leader, is unlikely to be taken in so many terms in a row."""
@@ -74,7 +79,8 @@ class _Trials:
 
     def duration(self, step: _Step, known: int, factor: int) -> int:
         met = set[Hashable]()
-        for jump in _jumps(factor * (known + 1), factor):
+        far = () if self._searched.has_stopwatches else _far_jumps()  # the ticks of a program are its own waits
+        for jump in chain(_jumps(factor * (known + 1), factor), far):
             courses = self._courses_after(step, jump) - met
             if None in courses:
                 break
@@ -86,7 +92,7 @@ class _Trials:
     def _shortest_jump(self, step: _Step, courses: set[Hashable], longest: int) -> int:
         """Return by when each course has occurred. Bisection alone would miss the first turn of a periodic one."""
         shorter = 0
-        for jump in (min(one, longest) for one in _jumps(1, 1.05)):
+        for jump in _jumps(1, 1.05, longest):
             missing = courses - self._courses_after(step, jump)
             if not missing or jump == longest:
                 break
@@ -197,11 +203,20 @@ def _is_costly(before: LocalState, outcome: MoveOutcome) -> bool:
     return has_grown or math.prod(outcome.options) > MAX_OUTCOMES
 
 
-def _jumps(jump: int, factor: float) -> Iterator[int]:
-    while jump < NEVER:
+def _jumps(jump: int, factor: float, last: int = NEVER) -> Iterator[int]:
+    while jump < last:
         yield jump
         jump = math.ceil(jump * factor)
-    yield NEVER
+    yield last
+
+
+def _far_jumps() -> Iterator[int]:
+    """Go on to the longest timer, unless a step does something for each missed tick."""
+    for jump in _jumps(_FAR_FACTOR * NEVER, _FAR_FACTOR, MAX_TICKS):
+        start = time.thread_time()
+        yield jump
+        if time.thread_time() - start > _MAX_TRIAL_SECONDS:
+            return
 
 
 def _increase(name: str, jump: int, process: CheckedProcess) -> None:

@@ -11,6 +11,7 @@ from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.systems.actors.counts import extension_for_counts
+from conclave.systems.actors.durations import NEVER
 from conclave.systems.actors.jumps import longest_jump
 from conclave.systems.actors.last_tick import (
     MAX_EXTENDED_TICK,
@@ -46,7 +47,7 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
     plain_stop = ends_too_early(world, world.longest_duration())
     ticks, position = time_to_threshold(result.model._tables.behavior, world.horizon - 1)
     if (needed := last_tick_for(ticks)) > max(MAX_EXTENDED_TICK, world.horizon - 1):  # a coarser tick shortens no count
-        remedy = f"let that count end sooner, give last_tick={needed}"
+        remedy = f"let that count end sooner, give last_tick={needed}" if ticks < NEVER else "let it end sooner"
         too_long = too_early(world.horizon - 1, plural(ticks, "tick"), position, remedy)
         return withhold(result, plain_stop or by_later_test(too_long))
 
