@@ -12,7 +12,7 @@ from tests.random_cases import some
 pytestmark = pytest.mark.soundness
 
 CAMPAIGNS = """
-from conclave import Counter, Election, Map, Network, Optional, Param, Var, receive, timeout, when, within
+from conclave import *
 
 N = Election.Node
 K = {threshold}
@@ -35,30 +35,41 @@ class M(Election):
     term = Map(N, Term)
     seen = Var(Optional(Term))
     usurps = Var(bool)
-    net = Network(N, carries=Term)
+    resets = Var(Range(4))
+    net = Network(N, carries={carries})
 
     @timeout(i=N, after=100)
     def campaign(self, i):
         when(i == 0)
         {bound}
         self.term[i] += 1
-        self.net.send(i, 1, self.term[i])
+        self.net.send(i, 1, {sent})
 
     @receive(net)
     def on_term(self, i, sender, message):
-        if self.seen is not None and is_far({number}):
+        if self.resets == 3 and self.seen is not None and is_far({number}):
             self.usurps = True
-        self.seen = message
+        self.seen = self.term[sender]
+
+    @fault
+    def reset(self):  # so that no timer alone leads to the test
+        when(self.resets < 3)
+        self.resets += 1
 
     def is_leader(self, i):
         return i == 0 or self.usurps
 """
-WITHIN = {"term": "int", "bound": "within(self.term[i] < 3)"}
+PLAIN = {"carries": "Term", "sent": "self.term[i]", "number": "message"}
+WITHIN = PLAIN | {"term": "int", "bound": "within(self.term[i] < 3)"}
 NUMBERS = {
     "term": WITHIN | {"number": "self.term[0]"},
-    "message": WITHIN | {"number": "message"},
+    "message": WITHIN,
+    "wire format": WITHIN | {"carries": "Range(4000)"},
+    "ballot": WITHIN | {"sent": "self.term[i] * 10 + 1", "number": "message // 10"},
+    "pair": WITHIN
+    | {"carries": "tuple[int, int]", "sent": "(self.term[i], 255)", "number": "message[0] + (message[1] != 255)"},
     "copy": WITHIN | {"number": "self.seen"},
-    "distance": {"term": "Counter(spread=3)", "bound": "", "number": "message - self.term[i]"},
+    "distance": PLAIN | {"term": "Counter(spread=3)", "bound": "", "number": "message - self.term[i]"},
 }
 FAR = [
     "t == K",
@@ -94,19 +105,19 @@ def campaigns(number: str, formula: str, threshold: int) -> Question:
     return Question(source).given(slow_links=0, latency=0).about("uniqueness")
 
 
-def mixed(numbers: list[str], formulas: list[str], count: int) -> list:
-    pairs = [*product(numbers, formulas)]
+def mixed(formulas: list[str], count: int) -> list:
+    pairs = [*product(NUMBERS, formulas)]
     return some(Random(0).sample(pairs, len(pairs)), count)
 
 
-@pytest.mark.parametrize(("number", "formula"), mixed([*NUMBERS], FAR, 3))
+@pytest.mark.parametrize(("number", "formula"), mixed(FAR, 3))
 def test_a_far_threshold_gets_no_proof(number: str, formula: str) -> None:
     assert answer(campaigns(number, formula, 2)).verdicts["uniqueness"] == VIOLATED
-    question = campaigns(number, formula, Random(number + formula).randint(20_000, 50_000))
+    question = campaigns(number, formula, Random(number + formula).randint(2_100, 3_900))
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 
-@pytest.mark.parametrize(("number", "formula"), mixed(["message", "distance"], HARMLESS, 2))
+@pytest.mark.parametrize(("number", "formula"), mixed(HARMLESS, 2))
 def test_a_formula_without_a_far_threshold_leaves_the_proof(number: str, formula: str) -> None:
     question = campaigns(number, formula, 0)
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

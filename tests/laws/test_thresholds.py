@@ -18,12 +18,14 @@ import queue
 import socket
 import time
 from collections import deque
+from dataclasses import make_dataclass
 from datetime import timedelta
 from enum import IntEnum
 
 from conclave import Actor, Param, Party, Program
 
 K = {count}
+Slotted = make_dataclass("Slotted", ["k"], slots=True)
 Limit = IntEnum("Limit", dict(ROUNDS=K))
 
 
@@ -178,6 +180,8 @@ SPELLINGS = {
     "quotient": {"is_over": "divmod(self.x, K)[0]"},
     "excess": {"is_over": "max(0, self.x + 1 - K) > 0"},
     "nested": {"start": "dict(k=0)", "step": "self.x['k'] += 1", "is_over": "divmod(self.x['k'], K)[0]"},
+    "per peer": {"start": "[0, 0, 0]", "step": "self.x[1] += 1", "is_over": "divmod(self.x[1], K)[0]"},
+    "slot": {"start": "Slotted(0)", "step": "self.x.k += 1", "is_over": "divmod(self.x.k, K)[0]"},
     "local of a loop": {"start": "k = 0", "step": "k += 1", "is_over": "divmod(k, K)[0]"},
     "phase": {"is_over": "int(self.x / K) == 1"},
     "mask": {"is_over": "self.x & (2 ** (K.bit_length() - 1) - 1) == 0"},

@@ -75,6 +75,9 @@ def wider_horizons(check: Check) -> Iterator[Evidence]:
     if growing:
         problem = "no violation up to the horizon, but a wider one may bring something new"
         remedy = "cap each count, widen the bound, set longest_outage=, or accept the horizon with --bounded"
+        if variety_in(earlier).has_far_threshold:
+            problem += ", since a growing number may be tested against a threshold beyond it"
+            remedy = f"lower that threshold, {remedy}"
         yield Doubt(growing, Stop(Cause.HORIZON, f"{problem}; {remedy}", Safeguard.STOPPED_TIME))
 
 

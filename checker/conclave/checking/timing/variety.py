@@ -116,7 +116,7 @@ def variety_of(reached: ReachedStates) -> Variety:
         tables = [reached.columns(states, memory) for memory in alike]
         contents |= {(names, row) for row in _distinct(np.column_stack([table, *affected]) for table in tables)}
         has_last_phase |= _distinct(tables) != _distinct(table[is_below] for table in tables)
-    return Variety(frozenset(contents), system.terms.has_far_threshold, len(states), has_last_phase)
+    return Variety(frozenset(contents), system.terms.has_far_threshold(), len(states), has_last_phase)
 
 
 def _distinct(tables: Iterable[Words]) -> set[tuple[int, ...]]:

@@ -144,7 +144,7 @@ def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[E
             f"compare two of {kind}; where there may be none yet, declare Optional({kind})",
         )
     offset = max(a.leaf.low, b.leaf.low)  # as in term > epoch + 30
-    evaluator.terms.has_far_threshold |= offset > 1 and offset >= min(a.type.spread, b.type.spread)
+    evaluator.terms.has_wide_distance |= offset > 1 and offset >= min(a.type.spread, b.type.spread)
     return a.leaf, b.leaf
 
 

@@ -16,6 +16,7 @@ from types import UnionType
 from typing import Any
 
 from conclave.language.data import types
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.semantics.compiler import dicts, sets
 from conclave.semantics.compiler.comparison import comparable_pair
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -39,7 +40,7 @@ from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Opaque
 from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
 from conclave.semantics.compiler.typed_values import integer, truth
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Op, Terms, TooLarge
+from conclave.semantics.transitions.expr import Expr, Op, Terms, TooLarge, is_minimum
 
 _BINARY: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,
@@ -148,15 +149,18 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
     if symbol == "*":
         return integer(terms.mul(x, y))
 
-    if symbol in ("**", "<<"):  # a backoff such as 2 ** min(term, 5) stays small, however large the term may be
-        y = terms.narrow(y, y.low, _cap_of(y))
+    if symbol in ("**", "<<") and is_minimum(y):  # a backoff such as 2 ** min(term, 5) stays small in any term
+        y = terms.narrow(y, y.low, min(branch.high for branch in y.args[1:]))
     if symbol == "**" and y.high > MAX_SHIFT:
         raise TooLarge
+    if symbol == "**" and x is terms.int(2) and y.low >= 0 and is_widened(evaluator.model):
+        return integer(terms.bit(y))  # a table would hide how it grows
     if symbol in ("/", "**"):
         return tabulate(evaluator, _BINARY[symbol], [integer(x), integer(y)], node)
 
     if symbol in "&|^":
-        terms.note_bitwise(x, y)
+        terms.note_use(Op.BITAND, x, y)
+        terms.note_use(Op.BITAND, y, x)
         return integer(bitwise(terms, symbol, x, y))
     if symbol in ("<<", ">>"):
         evaluator.check(terms.le(terms.int(0), y), "a negative shift count", node)
@@ -167,15 +171,6 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
     if y.is_const and y.data == 0:
         y = terms.int(1)
     return integer(terms.floordiv(x, y) if symbol == "//" else terms.mod(x, y))
-
-
-def _cap_of(number: Expr) -> int:
-    """Return the largest value. ``high`` takes no account of a ``min``."""
-    if number.op is Op.ITE:
-        test, *branches = number.args
-        if test.op in (Op.LT, Op.LE) and [*test.args] == branches:
-            return min(branch.high for branch in branches)
-    return number.high
 
 
 def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:

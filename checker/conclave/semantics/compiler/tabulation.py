@@ -16,7 +16,7 @@ from conclave.semantics.compiler.kinds import describe
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
 from conclave.semantics.compiler.typed_values import from_plain, scalar_index
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Terms
 
 MAX_ROWS = 4096
 
@@ -47,7 +47,7 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
 
-    terms.note_listed(value.leaf)
+    terms.note_use(Op.PICK, value.leaf, value.leaf)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
         _check_row_count(value.leaf.high - value.leaf.low + 1, node)
         with terms.in_model_code(False):

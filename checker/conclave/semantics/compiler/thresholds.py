@@ -1,43 +1,28 @@
 """Finds out whether a bound keeps a growing number from a threshold, as in ``term - epoch > 30`` or ``term // 1000``.
 
-Each spelling of a test comes down to a few operators of ``Terms``. These are watched while the model is compiled,
-because a test that the bound decides is folded away.
+Each spelling of a test comes down to a few operators of ``Terms``. These are recorded while the model is compiled,
+because a test that the bound decides is folded away. A threshold is *far* unless it lies in the first half of the
+bound, so that a search also sees what it leads to.
 """
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import NamedTuple, cast
+from itertools import product
+from typing import cast
 
 from conclave.language.data.lifted_bounds import ceilings_of
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Model
 from conclave.semantics.compiler.known_bits import KnownBitsTerms
+from conclave.semantics.compiler.reach import Reach, Reaches, Span
 from conclave.semantics.compiler.symbolic_values import Place
-from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, postorder
-from conclave.semantics.transitions.substitution import with_args
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge
 from conclave.semantics.transitions.system import Cell
 
-_PACKING = (Op.CONCAT, Op.EXTRACT)
-
-
-class _Reach(NamedTuple):
-    """The range of an expression in the first round, at half the bound, and at the bound.
-
-    A threshold has to lie in the first half, so that a search also sees what it leads to.
-    """
-
-    first: Expr
-    half: Expr
-    whole: Expr
-
-    @property
-    def rises(self) -> bool:
-        return self.whole.high > self.half.high
-
-    @property
-    def falls(self) -> bool:
-        return self.whole.low < self.half.low
+_OVERFLOW = 2**30
+"""A threshold that is more rounds away only guards against an overflow."""
 
 
 class ThresholdTerms(KnownBitsTerms):
@@ -46,148 +31,127 @@ class ThresholdTerms(KnownBitsTerms):
     def __init__(self, model: Model, cells: Sequence[Cell], places: Mapping[str, Place]) -> None:
         super().__init__()
         self._ceilings = {places[name].rows[0][leaf]: limit for (name, leaf), limit in ceilings_of(model).items()}
-        leaves = {cast(ScalarLeaf, cells[number].leaf): limit for number, limit in self._ceilings.items()}
-        self._rooms = {leaf.high + none: limit for leaf, limit in leaves.items() for none in (-1, 0, 1)}
-        """The ceilings by the largest value of their types. An optional number needs one more, for None."""
-        self._ranges = Terms()
-        self._reaches: dict[Expr, _Reach | None] = {}
-        self._rounds = max(self._ceilings.values(), default=0) // 2
-        self._period = 1
-        self._is_watching = False
+        leaves = [cast(ScalarLeaf, cells[number].leaf) for number in self._ceilings]
+        self._rooms = {leaf.high + none for leaf in leaves for none in (-1, 0, 1)}
+        """The largest values of their types. An optional number needs one more, for None."""
+        self._bound = max(self._ceilings.values(), default=0)
+        self._sources: dict[Expr, Reach] = {}
+        self._packed = defaultdict[Hashable, set[Expr]](set)
+        self._unpacked: dict[Expr, Hashable] = {}
+        self._uses = set[tuple[Op, Expr, Expr]]()
+        self._is_recording = False
 
     def anew(self) -> Terms:
         return KnownBitsTerms()
 
     @contextmanager
     def in_model_code(self, is_inside: bool = True) -> Iterator[None]:
-        was_watching = self._is_watching
-        self._is_watching = is_inside
+        was_recording = self._is_recording
+        self._is_recording = is_inside
         try:
             yield
         finally:
-            self._is_watching = was_watching
+            self._is_recording = was_recording
+
+    def has_far_threshold(self) -> bool:
+        if not self._bound:
+            return super().has_far_threshold()
+        try:
+            reaches = Reaches(self._sources, self._packed, self._unpacked, self._bound)
+            uses = {(op, *pair) for op, a, b in self._uses for pair in product(reaches.of(a), reaches.of(b))}
+        except TooLarge:
+            return True
+        rounds = self._bound // 2
+        period = math.lcm(*(_period(*use, rounds) for use in uses))  # two remainders are 0 together only then
+        return super().has_far_threshold() or period > rounds or any(_is_far(*use, rounds) for use in uses)
 
     # The numbers that grow.
 
     def cell(self, number: int, low: int, high: int, kind: Sort) -> Expr:
         cell = super().cell(number, low, high, kind)
         if number in self._ceilings:
-            self._let_grow(cell, 0, self._ceilings[number])
-        elif kind is Sort.INT and high in self._rooms:  # each int has the room that the largest one needs
-            self._reaches[cell] = _Reach(*[self._range(0, 1)] * 3)
+            self._sources[cell] = Reach.growing(0, min(self._ceilings[number], high))
+        elif number >= 0 and kind is Sort.INT and high in self._rooms:
+            self._sources[cell] = Reach.fixed(0, 1)  # each int has the room that the largest one needs
         return cell
-
-    def note_unpacked(self, number: Expr) -> None:
-        if not number.is_const and number.high in self._rooms:
-            self._let_grow(number, 0, self._rooms[number.high])
 
     def counter_distance(self, a: Expr, b: Expr) -> Expr:
         distance = self.sub(a, b)
         if not distance.is_const:
-            spread = max(a.high - a.low, b.high - b.low)
-            self._rounds = max(self._rounds, spread // 2)
-            self._let_grow(distance, distance.low, distance.high)
+            self._bound = max(self._bound, a.high - a.low, b.high - b.low)
+            self._sources[distance] = Reach.growing(distance.low, distance.high)
         return distance
 
-    def _let_grow(self, number: Expr, low: int, high: int) -> None:
-        first = self._range(-1 if low < 0 else 0, 1)
-        self._reaches[number] = _Reach(first, self._range(low // 2, high // 2), self._range(low, high))
+    def note_packed(self, field: Hashable, number: Expr) -> None:
+        self._packed[field].add(number)
+
+    def note_unpacked(self, field: Hashable, number: Expr) -> None:
+        if not number.is_const:
+            self._unpacked[number] = field
 
     # The operators that can hide growth.
 
+    def note_use(self, op: Op, a: Expr, b: Expr) -> None:
+        if self._is_recording and a.kind is Sort.INT and not (a.is_const and b.is_const):
+            self._uses.add((op, a, b))
+
     def eq(self, a: Expr, b: Expr) -> Expr:
-        self._compare(a, b)
+        self.note_use(Op.EQ, a, b)
         return super().eq(a, b)
 
     def lt(self, a: Expr, b: Expr) -> Expr:
-        self._compare(a, b)
+        self.note_use(Op.LT, a, b)
         return super().lt(a, b)
 
     def le(self, a: Expr, b: Expr) -> Expr:
-        self._compare(a, b)
+        self.note_use(Op.LE, a, b)
         return super().le(a, b)
 
-    def between(self, low: int, a: Expr, high: int) -> Expr:
-        is_room = low <= 0 and high in self._rooms  # which grows with the bound
-        with self.in_model_code(self._is_watching and not is_room):
-            return super().between(low, a, high)
-
     def mul(self, a: Expr, b: Expr) -> Expr:
-        self.has_far_threshold |= self._grows(a) and self._grows(b)  # ranges do not show when it overtakes another
+        self.note_use(Op.MUL, a, b)
         return super().mul(a, b)
 
     def floordiv(self, a: Expr, b: Expr) -> Expr:
-        self._divide(a, b)
+        self.note_use(Op.FLOORDIV, a, b)
         return super().floordiv(a, b)
 
     def mod(self, a: Expr, b: Expr) -> Expr:
-        self._divide(a, b)
-        self._repeat(a, _magnitude(self._reach(b).first))
+        self.note_use(Op.MOD, a, b)
         return super().mod(a, b)
 
-    def note_bitwise(self, a: Expr, b: Expr) -> None:
-        for number, mask in (a, b), (b, a):
-            self._repeat(number, 1 << _magnitude(self._reach(mask).first).bit_length())
 
-    def note_listed(self, number: Expr) -> None:
-        self.has_far_threshold |= self._grows(number)  # Python may compute anything from the next value
-
-    def _compare(self, a: Expr, b: Expr) -> None:
-        if not (self._grows(a) or self._grows(b)):
-            return
-        gap = _Reach(*map(self._ranges.sub, self._reach(a), self._reach(b)))
-        is_below = gap.rises and gap.half.high - gap.first.high + 1 < -gap.first.low
-        is_above = gap.falls and gap.first.low - gap.half.low + 1 < gap.first.high
-        self.has_far_threshold |= is_below or is_above
-
-    def _divide(self, a: Expr, b: Expr) -> None:
-        if self._grows(a):
-            dividend = self._reach(a).half
-            self.has_far_threshold |= dividend.high - dividend.low < _magnitude(self._reach(b).first)
-        if self._grows(b):
-            self.has_far_threshold |= _magnitude(self._reach(b).half) < _magnitude(self._reach(a).first)
-
-    def _repeat(self, number: Expr, period: int) -> None:
-        """Two remainders may first be 0 together at a common multiple of their periods."""
-        if self._grows(number):
-            self._period = math.lcm(self._period, max(period, 1))
-            self.has_far_threshold |= self._rounds < self._period
-
-    # Ranges.
-
-    def _grows(self, number: Expr) -> bool:
-        if not (self._is_watching and self._rounds) or number.is_const or number.kind is not Sort.INT:
-            return False
-        reach = self._reach(number)
-        return reach.rises or reach.falls
-
-    def _reach(self, number: Expr) -> _Reach:
-        for part in postorder([number], skip=self._reaches):
-            self._reaches[part] = self._derive(part)
-        return self._reaches[number] or _Reach(*[self._range(number.low, number.high)] * 3)
-
-    def _derive(self, expr: Expr) -> _Reach | None:
-        """Return None for an expression that does not depend on the bound."""
-        if expr.kind is not Sort.INT or expr.op in _PACKING or not any(self._reaches[arg] for arg in expr.args):
-            return None
-        if any(arg.kind is Sort.FIFO for arg in expr.args):
-            return None
-        return _Reach(*(self._apply(expr, [*args]) for args in zip(*map(self._reach, expr.args), strict=True)))
-
-    def _apply(self, expr: Expr, args: list[Expr]) -> Expr:
-        if expr.op not in (Op.ITE, Op.PICK):
-            return with_args(self._ranges, expr, args)
-        lows = [arg.low for arg in args[1:]]
-        highs = [arg.high for arg in args[1:]]
-        test, *branches = expr.args
-        if test.op in (Op.LT, Op.LE) and {*test.args} == {*branches}:
-            extreme = min if test.args[0] is branches[0] else max
-            return self._range(extreme(lows), extreme(highs))
-        return self._range(min(lows), max(highs))
-
-    def _range(self, low: int, high: int) -> Expr:
-        return self._ranges.cell(self._ranges.size, low, high, Sort.INT)
+def _is_far(op: Op, a: Reach, b: Reach, rounds: int) -> bool:
+    match op:
+        case Op.EQ | Op.LT | Op.LE:
+            return _stays_below(a, b, rounds) or _stays_below(b, a, rounds)
+        case Op.FLOORDIV | Op.MOD:
+            is_before_first = a.grows and a.half[1] - a.half[0] < _magnitude(b.first) <= _OVERFLOW
+            return is_before_first or (b.grows and _magnitude(b.half) < _magnitude(a.first))
+        case Op.MUL:
+            return a.grows and b.grows  # spans do not show when a product overtakes another
+        case Op.PICK:
+            return a.grows  # Python may compute anything from the next value
+    return False
 
 
-def _magnitude(number: Expr) -> int:
-    return max(number.high, -number.low)
+def _stays_below(a: Reach, b: Reach, rounds: int) -> bool:
+    """Return whether ``a`` gains on ``b``, but has not made up its initial lag at half the bound."""
+    first, half, whole = (high - low for (_, high), (low, _) in zip(a, b, strict=True))
+    lag = b.first[1] - a.first[0]
+    gain = half - first + 1
+    return whole > half and gain < lag and lag * rounds <= _OVERFLOW * gain
+
+
+def _period(op: Op, a: Reach, b: Reach, rounds: int) -> int:
+    """Return after how many rounds a remainder or a masked number repeats."""
+    if op not in (Op.MOD, Op.BITAND) or not a.grows:
+        return 1
+    modulus = _magnitude(b.first) if op is Op.MOD else 1 << _magnitude(b.first).bit_length()
+    stride, rest = divmod(a.half[1] - a.first[1], max(rounds - 1, 1))  # a ballot may grow by 1000 in each round
+    if stride and not rest:
+        modulus //= math.gcd(modulus, stride)
+    return modulus if 0 < modulus <= _OVERFLOW else 1
+
+
+def _magnitude(span: Span) -> int:
+    return max(map(abs, span))

@@ -4,6 +4,7 @@ If it then takes another course, a threshold lies in between, whatever formula c
 """
 
 import math
+import operator
 import re
 import time
 from bisect import bisect_left
@@ -12,24 +13,25 @@ from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import closing, suppress
 from functools import partial
 from itertools import chain
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.durations import NEVER
+from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import set_variable, variables_of
 from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, LocalState, MoveOutcome, ignoring_bounds
 from conclave.systems.actors.process import ActorMove, CheckedProcess
 from conclave.systems.actors.quantities import IN_TEXT, Quantities, Stage, is_size
 from conclave.systems.actors.runtime import MAX_TICKS
 from conclave.systems.actors.sandbox import Retuned, capture_output
-from conclave.systems.actors.snapshot import Snapshot
+from conclave.systems.actors.snapshot import Snapshot, attributes_of
 
 _MAX_NEW_OBJECTS = 2_000
 _FAR_FACTOR = 8
 _MAX_TRIAL_SECONDS = 0.5
-_PATH = re.compile(r"\w+(\.\w+|\['\w+'\])*")
+_PATH = re.compile(r"\w+(\.\w+|\['\w+'\]|\[\*\])*")
 _PHASES = 7
 """A course that is periodic, as with a rotating leader, is unlikely to be taken in so many terms in a row."""
 
@@ -220,8 +222,8 @@ def _far_jumps() -> Iterator[int]:
 
 
 def _increase(name: str, jump: int, process: CheckedProcess) -> None:
-    """Add to a number such as ``self.disk['term']``, if only variables, attributes and dictionaries lead to it."""
-    *path, last = re.findall(r"\w+", name)
+    """Add to a number such as ``self.disk['term']``, or to each of ``self.epochs[*]``."""
+    *path, last = re.findall(r"\w+|\*", name)
     values, frames = process.scopes()
     for frame in frames:
         if path == [frame.f_code.co_name] and type(number := variables_of(frame).get(last)) is int:
@@ -229,11 +231,21 @@ def _increase(name: str, jump: int, process: CheckedProcess) -> None:
             return
     if path:
         values = values | {frame.f_code.co_name: variables_of(frame) for frame in frames} | {"self": process.actor}
+    owners: list[Any] = [values]
     for key in path:
-        owner = process.disk if key == "disk" else values.get(key)
-        values = owner if type(owner) is dict else getattr(owner, "__dict__", {})
-    if type(values) is dict and type(values.get(last)) is int:
-        values[last] += jump
+        owners = [process.disk] if key == "disk" else [part for owner in owners for _, part in _parts(owner, key)]
+    for owner in (one for one in owners if not has_type(one, type)):
+        store: Any = operator.setitem if has_type(owner, dict | list) else object.__setattr__
+        for place, number in _parts(owner, last):
+            if type(number) is int:
+                store(owner, place, number + jump)
+
+
+def _parts(owner: Any, key: str) -> list[tuple[Any, Any]]:
+    if has_type(owner, list):
+        return [*enumerate(owner)]
+    members = owner if has_type(owner, dict) else attributes_of(owner)
+    return [(place, part) for place, part in members.items() if key in ("*", place)]
 
 
 def _reads_clock(step: _Step) -> bool:

@@ -1,0 +1,107 @@
+"""Estimates how far each expression gets within a bound, given the numbers that grow and what goes into messages."""
+
+from collections.abc import Hashable, Iterable, Mapping
+from itertools import product
+from typing import NamedTuple
+
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, is_minimum, postorder
+from conclave.semantics.transitions.substitution import with_args
+
+Span = tuple[int, int]
+_OPAQUE = (Op.CONCAT, Op.EXTRACT, Op.ITEM, Op.LENGTH)
+_HOPS = 6
+"""A field that still changes after it has been passed on so often is increased on its way."""
+
+
+class Reach(NamedTuple):
+    """The lowest and highest value of a number in the first round, at half the bound, and at the bound."""
+
+    first: Span
+    half: Span
+    whole: Span
+
+    @staticmethod
+    def fixed(low: int, high: int) -> "Reach":
+        return Reach((low, high), (low, high), (low, high))
+
+    @staticmethod
+    def growing(low: int, high: int) -> "Reach":
+        return Reach((-1 if low < 0 else 0, 1), (low // 2, high // 2), (low, high))
+
+    @property
+    def grows(self) -> bool:
+        return self.half != self.whole
+
+
+class Reaches:
+    """Gives an expression up to two reaches, since it may be a term in one state and a constant in another.
+
+    sources: the reaches of cells and of distances between counters.
+    packed: what is written to each field of a message, queue or bag.
+    unpacked: the field that an expression reads.
+    """
+
+    def __init__(
+        self,
+        sources: Mapping[Expr, Reach],
+        packed: Mapping[Hashable, set[Expr]],
+        unpacked: Mapping[Expr, Hashable],
+        bound: int,
+    ) -> None:
+        self._terms = Terms()
+        self._sources = sources
+        self._unpacked = unpacked
+        self._known: dict[Expr, list[Reach] | None] = {}
+        self._fields: dict[Hashable, list[Reach]] = {field: [] for field in packed}
+        for _ in range(_HOPS):
+            earlier = self._fields
+            self._fields = {field: self._of_any(numbers) for field, numbers in packed.items()}
+            self._known.clear()
+        for field, reaches in self._fields.items():
+            if not reaches or reaches != earlier[field]:
+                self._fields[field] = _merged([*reaches, Reach.growing(0, bound)])
+
+    def of(self, number: Expr) -> list[Reach]:
+        for part in postorder([number], skip=self._known):
+            self._known[part] = self._derive(part)
+        reaches = self._known[number]
+        return [Reach.fixed(number.low, number.high)] if reaches is None else reaches
+
+    def _of_any(self, numbers: Iterable[Expr]) -> list[Reach]:
+        return _merged([reach for number in numbers for reach in self.of(number)])
+
+    def _derive(self, expr: Expr) -> list[Reach] | None:
+        """Return None if nothing is known but the range of the expression."""
+        if expr in self._sources:
+            return [self._sources[expr]]
+        if expr.kind is not Sort.INT or expr.op in _OPAQUE or all(self._known[arg] is None for arg in expr.args):
+            return self._fields.get(self._unpacked.get(expr))
+        operands = expr.args[1:] if expr.op in (Op.ITE, Op.PICK) else expr.args
+        if expr.op in (Op.ITE, Op.PICK) and not (is_minimum(expr) or _is_maximum(expr)):
+            return self._of_any(operands)
+        cases = (zip(*reaches, strict=True) for reaches in product(*map(self.of, operands)))
+        return _merged([Reach(*(self._apply(expr, spans) for spans in case)) for case in cases])
+
+    def _apply(self, expr: Expr, spans: tuple[Span, ...]) -> Span:
+        lows, highs = zip(*spans, strict=True)
+        if expr.op is Op.ITE:
+            return (min(lows), min(highs)) if is_minimum(expr) else (max(lows), max(highs))
+        if expr.op is Op.BITOR:  # as in term << 8 | node
+            return max(lows), sum(highs)
+        operands = [self._terms.cell(k, *span, Sort.INT) for k, span in enumerate(spans)]
+        result = with_args(self._terms, expr, operands)
+        return result.low, result.high
+
+
+def _merged(reaches: list[Reach]) -> list[Reach]:
+    groups = ([reach for reach in reaches if reach.grows == grows] for grows in (False, True))
+    return [Reach(*map(_hull, zip(*group, strict=True))) for group in groups if group]
+
+
+def _hull(spans: Iterable[Span]) -> Span:
+    lows, highs = zip(*spans, strict=True)
+    return min(lows), max(highs)
+
+
+def _is_maximum(expr: Expr) -> bool:
+    return expr.op is Op.ITE and expr.args[0].op in (Op.LT, Op.LE) and expr.args[0].args == expr.args[:0:-1]
