@@ -97,7 +97,7 @@ FAR = [
     "abs(t - K) < 1",
     "t == (K if t > 0 else 0)",
 ]
-HARMLESS = ["t == 0", "t < -5", "t % 2 == (t + 1) % 2", "min(t, 4) > 4", "t // 2 > t", "2 ** min(max(t, 0), 3) > 8 * t"]
+HARMLESS = ["t == 0", "t < -5", "t % 2 == (t + 1) % 2", "min(t, 4) > 4", "t // 2 > t", "2 ** min(abs(t), 3) > 8 * t"]
 
 
 def campaigns(number: str, formula: str, threshold: int) -> Question:
@@ -114,6 +114,15 @@ def mixed(formulas: list[str], count: int) -> list:
 def test_a_far_threshold_gets_no_proof(number: str, formula: str) -> None:
     assert answer(campaigns(number, formula, 2)).verdicts["uniqueness"] == VIOLATED
     question = campaigns(number, formula, Random(number + formula).randint(2_100, 3_900))
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("test", some(["message % self.limit == 0", "message // self.limit"], 1))
+def test_a_stored_threshold_gets_no_proof(test: str) -> None:
+    source = campaigns("message", "False", 1000).source.replace("is_far(message)", test)
+    source = source.replace("    usurps =", "    limit = Var(int, initial=1)\n    usurps =")
+    source = source.replace("self.resets += 1", "self.resets += 1; self.limit = K")
+    question = Question(source).given(slow_links=0, latency=0).about("uniqueness")
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 

@@ -165,7 +165,7 @@ class Compiler:
         if terms is None and is_widened(model):
             from conclave.semantics.compiler.thresholds import ThresholdTerms
 
-            self.terms = ThresholdTerms(model, cells, places)
+            self.terms = ThresholdTerms(model, cells, places, self.constants)
         self.cells = Cells(cells, places, self.constants, self.terms, absent_link_cells(model, places))
         self.cells.meter = meter or Meter()
         self.cells.possible_bits = {cell: self.constants[cell] for cell in sparse_cells if cell in self.constants}

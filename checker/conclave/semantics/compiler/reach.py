@@ -37,28 +37,29 @@ class Reaches:
     """Gives an expression up to two reaches, since it may be a term in one state and a constant in another.
 
     sources: the reaches of cells and of distances between counters.
-    packed: what is written to each field of a message, queue or bag.
-    unpacked: the field that an expression reads.
+    writes: what is written to each field of a message, queue or bag, and to each cell by its number.
+    reads: the field that an expression reads.
     """
 
     def __init__(
         self,
         sources: Mapping[Expr, Reach],
-        packed: Mapping[Hashable, set[Expr]],
-        unpacked: Mapping[Expr, Hashable],
+        writes: Mapping[Hashable, set[Expr]],
+        reads: Mapping[Expr, Hashable],
         bound: int,
     ) -> None:
         self._terms = Terms()
         self._sources = sources
-        self._unpacked = unpacked
+        self._reads = reads
         self._known: dict[Expr, list[Reach] | None] = {}
-        self._fields: dict[Hashable, list[Reach]] = {field: [] for field in packed}
+        self._fields: dict[Hashable, list[Reach]] = {field: [] for field in reads.values() if field in writes}
         for _ in range(_HOPS):
             earlier = self._fields
-            self._fields = {field: self._of_any(numbers) for field, numbers in packed.items()}
+            self._fields = {field: self._of_any(writes[field]) for field in earlier}
             self._known.clear()
         for field, reaches in self._fields.items():
-            if not reaches or reaches != earlier[field]:
+            is_stored = isinstance(field, int)  # the states show whether it counts on
+            if not reaches or (reaches != earlier[field] and not is_stored):
                 self._fields[field] = _merged([*reaches, Reach.growing(0, bound)])
 
     def of(self, number: Expr) -> list[Reach]:
@@ -75,7 +76,9 @@ class Reaches:
         if expr in self._sources:
             return [self._sources[expr]]
         if expr.kind is not Sort.INT or expr.op in _OPAQUE or all(self._known[arg] is None for arg in expr.args):
-            return self._fields.get(self._unpacked.get(expr))
+            return self._fields.get(self._reads.get(expr))
+        if _is_absolute(expr):
+            return _merged([Reach(*((0, magnitude(span)) for span in reach)) for reach in self.of(expr.args[2])])
         operands = expr.args[1:] if expr.op in (Op.ITE, Op.PICK) else expr.args
         if expr.op in (Op.ITE, Op.PICK) and not (is_minimum(expr) or _is_maximum(expr)):
             return self._of_any(operands)
@@ -101,6 +104,18 @@ def _merged(reaches: list[Reach]) -> list[Reach]:
 def _hull(spans: Iterable[Span]) -> Span:
     lows, highs = zip(*spans, strict=True)
     return min(lows), max(highs)
+
+
+def magnitude(span: Span) -> int:
+    return max(map(abs, span))
+
+
+def _is_absolute(expr: Expr) -> bool:
+    if expr.op is not Op.ITE:
+        return False
+    test, negated, _ = expr.args
+    is_sign_test = test.op is Op.LT and test.args[0] is expr.args[2] and test.args[1].low == test.args[1].high == 0
+    return is_sign_test and negated.op is Op.SUB and negated.args == test.args[::-1]
 
 
 def _is_maximum(expr: Expr) -> bool:

@@ -16,7 +16,7 @@ from conclave.language.data.lifted_bounds import ceilings_of
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Model
 from conclave.semantics.compiler.known_bits import KnownBitsTerms
-from conclave.semantics.compiler.reach import Reach, Reaches, Span
+from conclave.semantics.compiler.reach import Reach, Reaches, magnitude
 from conclave.semantics.compiler.symbolic_values import Place
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, TooLarge
 from conclave.semantics.transitions.system import Cell
@@ -28,16 +28,19 @@ _OVERFLOW = 2**30
 class ThresholdTerms(KnownBitsTerms):
     """The factory of a widened model. Cells with ceilings grow, and so do the distances between counters."""
 
-    def __init__(self, model: Model, cells: Sequence[Cell], places: Mapping[str, Place]) -> None:
+    def __init__(
+        self, model: Model, cells: Sequence[Cell], places: Mapping[str, Place], initial: Mapping[int, int]
+    ) -> None:
         super().__init__()
         self._ceilings = {places[name].rows[0][leaf]: limit for (name, leaf), limit in ceilings_of(model).items()}
         leaves = [cast(ScalarLeaf, cells[number].leaf) for number in self._ceilings]
         self._rooms = {leaf.high + none for leaf in leaves for none in (-1, 0, 1)}
         """The largest values of their types. An optional number needs one more, for None."""
+        self._initial = {**initial}
         self._bound = max(self._ceilings.values(), default=0)
         self._sources: dict[Expr, Reach] = {}
-        self._packed = defaultdict[Hashable, set[Expr]](set)
-        self._unpacked: dict[Expr, Hashable] = {}
+        self._writes = defaultdict[Hashable, set[Expr]](set)
+        self._reads: dict[Expr, Hashable] = {}
         self._uses = set[tuple[Op, Expr, Expr]]()
         self._is_recording = False
 
@@ -57,7 +60,7 @@ class ThresholdTerms(KnownBitsTerms):
         if not self._bound:
             return super().has_far_threshold()
         try:
-            reaches = Reaches(self._sources, self._packed, self._unpacked, self._bound)
+            reaches = Reaches(self._sources, self._writes, self._reads, self._bound)
             uses = {(op, *pair) for op, a, b in self._uses for pair in product(reaches.of(a), reaches.of(b))}
         except TooLarge:
             return True
@@ -72,7 +75,8 @@ class ThresholdTerms(KnownBitsTerms):
         if number in self._ceilings:
             self._sources[cell] = Reach.growing(0, min(self._ceilings[number], high))
         elif number >= 0 and kind is Sort.INT and high in self._rooms:
-            self._sources[cell] = Reach.fixed(0, 1)  # each int has the room that the largest one needs
+            self.note_read(number, cell)  # each int has the room of the terms, so only its writes tell its values
+            self.note_write(number, self.int(self._initial.get(number, 0)))
         return cell
 
     def counter_distance(self, a: Expr, b: Expr) -> Expr:
@@ -82,12 +86,12 @@ class ThresholdTerms(KnownBitsTerms):
             self._sources[distance] = Reach.growing(distance.low, distance.high)
         return distance
 
-    def note_packed(self, field: Hashable, number: Expr) -> None:
-        self._packed[field].add(number)
+    def note_write(self, field: Hashable, number: Expr) -> None:
+        self._writes[field].add(number)
 
-    def note_unpacked(self, field: Hashable, number: Expr) -> None:
+    def note_read(self, field: Hashable, number: Expr) -> None:
         if not number.is_const:
-            self._unpacked[number] = field
+            self._reads[number] = field
 
     # The operators that can hide growth.
 
@@ -125,8 +129,8 @@ def _is_far(op: Op, a: Reach, b: Reach, rounds: int) -> bool:
         case Op.EQ | Op.LT | Op.LE:
             return _stays_below(a, b, rounds) or _stays_below(b, a, rounds)
         case Op.FLOORDIV | Op.MOD:
-            is_before_first = a.grows and a.half[1] - a.half[0] < _magnitude(b.first) <= _OVERFLOW
-            return is_before_first or (b.grows and _magnitude(b.half) < _magnitude(a.first))
+            is_before_first = a.grows and a.half[1] - a.half[0] < magnitude(b.first) <= _OVERFLOW
+            return is_before_first or (b.grows and magnitude(b.half) < magnitude(a.first))
         case Op.MUL:
             return a.grows and b.grows  # spans do not show when a product overtakes another
         case Op.PICK:
@@ -146,12 +150,8 @@ def _period(op: Op, a: Reach, b: Reach, rounds: int) -> int:
     """Return after how many rounds a remainder or a masked number repeats."""
     if op not in (Op.MOD, Op.BITAND) or not a.grows:
         return 1
-    modulus = _magnitude(b.first) if op is Op.MOD else 1 << _magnitude(b.first).bit_length()
+    modulus = magnitude(b.first) if op is Op.MOD else 1 << magnitude(b.first).bit_length()
     stride, rest = divmod(a.half[1] - a.first[1], max(rounds - 1, 1))  # a ballot may grow by 1000 in each round
     if stride and not rest:
         modulus //= math.gcd(modulus, stride)
     return modulus if 0 < modulus <= _OVERFLOW else 1
-
-
-def _magnitude(span: Span) -> int:
-    return max(map(abs, span))

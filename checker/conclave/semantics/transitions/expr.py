@@ -539,10 +539,10 @@ class Terms:
         """Return whether a bound may keep a growing number from a threshold. See ``compiler/thresholds.py``."""
         return self.has_wide_distance
 
-    def note_packed(self, field: Hashable, number: Expr) -> None:
-        """Tell a subclass what goes into a field of a message, or of an element of a queue or bag."""
+    def note_write(self, field: Hashable, number: Expr) -> None:
+        """Tell a subclass what goes into a cell, or into a field of a message, queue or bag."""
 
-    def note_unpacked(self, field: Hashable, number: Expr) -> None:
+    def note_read(self, field: Hashable, number: Expr) -> None:
         """Tell a subclass which expression reads such a field."""
 
     def note_use(self, op: Op, a: Expr, b: Expr) -> None:
