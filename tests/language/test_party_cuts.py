@@ -229,6 +229,11 @@ def test_a_fault_may_be_on_by_default(fault: str) -> None:
     assert [rule.name for rule in declared.rules] == [rule.name for rule in given.rules]
 
 
+class Settings:
+    def __init__(self, actor):
+        self.cuts = actor.cut_links
+
+
 @pytest.mark.parametrize("fault", ["party_cuts", "cut_links"])
 @pytest.mark.parametrize("is_read", [False, True])
 def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str, is_read: bool) -> None:
@@ -248,8 +253,10 @@ def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str
             elif sender == 0:
                 self.leader = 1
 
-    readers = {"party_cuts": lambda self: self.party_cuts, "cut_links": lambda self: self.cut_links}
-    cls = type("Declared", (Client,), {fault: Param(1), "greeting": readers[fault] if is_read else lambda self: 1})
+    readers = {"party_cuts": lambda self: self.party_cuts, "cut_links": lambda self: Settings(self).cuts}
+    cls = type(
+        "Declared", (Client,), {fault: Param(1), "greeting": readers[fault] if is_read else lambda self: "cut_links"}
+    )
     assert bool(check(cls, properties="termination", n=2).violated) != is_read
 
 

@@ -28,7 +28,12 @@ from conclave.language.classes.bytecode import (
 )
 from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
-from conclave.language.classes.referenced_names import names_in, names_in_user_code, reachable_names
+from conclave.language.classes.referenced_names import (
+    is_users,
+    names_in,
+    reachable,
+    reachable_names,
+)
 from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning
@@ -163,15 +168,24 @@ def _only_sets_default(cls: type, addition: Addition, clashes: Mapping[str, type
     subclasses = addition.user_classes(cls)
     members = [item for base in subclasses for item in vars(base).items()]
     is_budget = any(f"{rule}s" == name for rule, _ in members)
-    read = names_in_classes(subclasses) | names_in_user_code(cls) | getattr(cls, READ_ELSEWHERE, set())
+    read = names_in_classes(subclasses) | getattr(cls, READ_ELSEWHERE, set())
     read |= declaration_dependencies([value for _, value in members if isinstance(value, Domain)])
     return not is_budget and name not in read
 
 
 def names_in_classes(classes: Iterable[type]) -> set[str]:
-    """Texts count, too, because of ``getattr``."""
-    codes = [function.__code__ for function in functions_of(classes)]
-    return {name for code in codes for name in (*names_in(code), *code.co_consts) if isinstance(name, str)}
+    """Return the names in all methods, and in the helpers and helper classes that they may use."""
+    found = set[str]()
+    for cls in classes:
+        methods = [*functions_of([cls])]
+        _, functions = reachable(object, methods)  # without the inherited methods, which read the fault
+        named = (function.__globals__.get(name) for function in functions for name in names_in(function.__code__))
+        helpers = [value for value in named if isinstance(value, type) and is_users(value)]
+        names, functions = reachable(object, [*methods, *functions_of(helpers)])
+        found |= names
+        if names & {"getattr", "parameters"}:
+            found |= {text for function in functions for text in function.__code__.co_consts if isinstance(text, str)}
+    return found
 
 
 def _is_method(addition: Addition, name: str) -> bool:
