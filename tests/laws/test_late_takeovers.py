@@ -137,6 +137,19 @@ def test_a_long_timeout_of_a_program_gets_no_proof(is_long: str) -> None:
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 
+@pytest.mark.parametrize("is_long", some(["timedelta(seconds=age).days >= 7", *TESTS], 1))
+def test_a_program_that_waits_for_a_week_gets_no_proof(is_long: str) -> None:
+    question = Question(PROGRAM.format(ticks=7 * 86_400, is_long=is_long)).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
+@pytest.mark.parametrize("days", some([30, 365], 1))
+def test_a_month_in_milliseconds_is_no_guard_against_overflow(days: int) -> None:
+    source = STANDBY.format(ticks=days * 86_400_000, is_long="age > SETTINGS['down']", **JUDGES["witness"])
+    question = Question(source).about("uniqueness")
+    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+
+
 @pytest.mark.parametrize("slot", some([10, 5, 7], 1))
 def test_turns_by_the_clock_are_no_long_timeout(slot: int) -> None:
     turn = f"setattr(self, 'is_busy', age // {slot} % 3 == 2 and age % {slot} < 4)"

@@ -51,12 +51,19 @@ class Approach(NamedTuple):
 
 
 def approaches_in(observations: Iterable[Observation]) -> Iterator[Approach]:
-    """A threshold that is further away than the longest timer only guards against an overflow."""
     by_site = defaultdict[Site, set[Observation]](set)
     for age, comparison in observations:
         by_site[comparison.site].add((age, comparison))
     for (file, line, _), uses in sorted(by_site.items()):
-        yield from (one for one in _of_operator(Position(file, line, 1), uses) if one.rounds_left <= MAX_TICKS)
+        yield from (one for one in _of_operator(Position(file, line, 1), uses) if not _guards_overflow(one))
+
+
+def _guards_overflow(approach: Approach) -> bool:
+    """A far power of two is the end of a type. Other numbers may be a month in milliseconds."""
+    if approach.rounds_left <= MAX_TICKS:
+        return False
+    bits = math.log2(approach.distance)
+    return math.isclose(bits, round(bits), abs_tol=1e-3)
 
 
 def _of_operator(position: Position, uses: set[Observation]) -> Iterator[Approach]:

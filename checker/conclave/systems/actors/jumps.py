@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import closing, suppress
 from functools import partial
-from itertools import chain
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
@@ -29,8 +29,9 @@ from conclave.systems.actors.sandbox import Retuned, capture_output
 from conclave.systems.actors.snapshot import Snapshot, attributes_of
 
 _MAX_NEW_OBJECTS = 2_000
-_FAR_FACTOR = 8
-_MAX_TRIAL_SECONDS = 0.5
+_LONGEST_IN_PROGRAM = 3_000_000
+"""Ticks: over a month of seconds."""
+_SLOW_SECONDS = 0.1
 _PATH = re.compile(r"\w+(\.\w+|\['\w+'\]|\[\*\])*")
 _PHASES = 7
 """A course that is periodic, as with a rotating leader, is unlikely to be taken in so many terms in a row."""
@@ -81,8 +82,8 @@ class _Trials:
 
     def duration(self, step: _Step, known: int, factor: int) -> int:
         met = set[Hashable]()
-        far = () if self._searched.has_stopwatches else _far_jumps()  # the ticks of a program are its own waits
-        for jump in chain(_jumps(factor * (known + 1), factor), far):
+        last = _LONGEST_IN_PROGRAM if self._searched.has_stopwatches else MAX_TICKS
+        for jump in _affordable(_jumps(factor * (known + 1), factor, last)):
             courses = self._courses_after(step, jump) - met
             if None in courses:
                 break
@@ -212,12 +213,15 @@ def _jumps(jump: int, factor: float, last: int = NEVER) -> Iterator[int]:
     yield last
 
 
-def _far_jumps() -> Iterator[int]:
-    """Go on to the longest timer, unless a step does something for each missed tick."""
-    for jump in _jumps(_FAR_FACTOR * NEVER, _FAR_FACTOR, MAX_TICKS):
+def _affordable(jumps: Iterable[int]) -> Iterator[int]:
+    """End the far jumps if the trials get slower and slower, since a step does something for each missed tick."""
+    seconds = [math.inf, math.inf]
+    for jump in jumps:
         start = time.thread_time()
         yield jump
-        if time.thread_time() - start > _MAX_TRIAL_SECONDS:
+        seconds.append(time.thread_time() - start)
+        is_slowing = all(1.5 * earlier < later for earlier, later in pairwise(seconds[-3:]))
+        if jump > NEVER and is_slowing and seconds[-1] > _SLOW_SECONDS:
             return
 
 
