@@ -22,7 +22,7 @@ HOLDS = "holds"
 VIOLATED = "violated"
 UNKNOWN = "unknown"
 
-SECONDS = 30
+SECONDS = 60
 """Ends a search that a rewriting has made huge. The default subjects need a small part of it."""
 
 
