@@ -28,12 +28,7 @@ from conclave.language.classes.bytecode import (
 )
 from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
-from conclave.language.classes.referenced_names import (
-    is_users,
-    names_in,
-    reachable,
-    reachable_names,
-)
+from conclave.language.classes.referenced_names import is_users, names_in, reachable, reachable_names
 from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning
