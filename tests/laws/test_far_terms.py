@@ -126,6 +126,19 @@ def test_a_stored_threshold_gets_no_proof(test: str) -> None:
     require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
 
 
+CHOSEN = {"message": "message // self.limit", "distance": "message > self.term[i] + (K if self.limit else 0)"}
+
+
+@pytest.mark.parametrize("number", some([*CHOSEN], 1))
+def test_a_threshold_that_is_chosen_at_the_start_gets_no_proof(number: str) -> None:
+    for threshold, expected in (1, VIOLATED), (1000, UNKNOWN):
+        source = campaigns(number, "False", threshold).source
+        source = source.replace(f"is_far({NUMBERS[number]['number']})", CHOSEN[number])
+        source = source.replace("    usurps =", "    limit = Var(int, initial=Among([K, K + 1]))\n    usurps =")
+        question = Question(source).given(slow_links=0, latency=0).about("uniqueness")
+        require(answer(question).verdicts["uniqueness"] == expected, f"uniqueness is not {expected}", question)
+
+
 @pytest.mark.parametrize(("number", "formula"), mixed(HARMLESS, 2))
 def test_a_formula_without_a_far_threshold_leaves_the_proof(number: str, formula: str) -> None:
     question = campaigns(number, formula, 0)

@@ -74,9 +74,9 @@ class ThresholdTerms(KnownBitsTerms):
         cell = super().cell(number, low, high, kind)
         if number in self._ceilings:
             self._sources[cell] = Reach.growing(0, min(self._ceilings[number], high))
-        elif number >= 0 and kind is Sort.INT and high in self._rooms:
+        elif number in self._initial and kind is Sort.INT and high in self._rooms:
             self.note_read(number, cell)  # each int has the room of the terms, so only its writes tell its values
-            self.note_write(number, self.int(self._initial.get(number, 0)))
+            self.note_write(number, self.int(self._initial[number]))
         return cell
 
     def counter_distance(self, a: Expr, b: Expr) -> Expr:
