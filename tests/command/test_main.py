@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import json
 import os
 import re
@@ -255,6 +256,20 @@ def test_an_interrupt_in_the_body_of_a_class_is_one(
     monkeypatch.setattr("conclave.semantics.requests.request.select_properties", defective)
     assert main(["run", "chang-roberts", "n=2"]) == 3
     assert capsys.readouterr().err.endswith("RuntimeError: something else\n")
+
+
+@pytest.mark.parametrize(("error", "status"), [(KeyboardInterrupt, 1), (TypeError, 3)])
+def test_an_interrupt_in_the_argument_of_a_native_call_is_one(error, status, monkeypatch, capsys) -> None:
+    class Argument:
+        @classmethod
+        def from_param(cls, value: object) -> None:
+            raise error
+
+    native = ctypes.CDLL(None).abs
+    native.argtypes = [Argument]
+    monkeypatch.setattr("conclave.semantics.requests.request.select_properties", lambda *_: native(0))
+    assert main(["run", "chang-roberts", "n=2"]) == status
+    assert ("Traceback" in capsys.readouterr().err) == (error is TypeError)
 
 
 def interrupted_at_exit(words: list[str], before: str = "") -> subprocess.CompletedProcess[str]:

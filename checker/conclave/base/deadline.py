@@ -5,8 +5,8 @@ engines that race have no thread to give them turns, so they get them whenever t
 loop that reads ``remaining`` instead, so as to end without an exception, must call ``run_scheduler`` itself.
 
 The first Ctrl-C is only recorded and raised at the next poll, because an exception raised in a finalizer would be lost.
-A second Ctrl-C raises at once. ``time_limit`` interrupts work that does not poll. Engines turn an interrupt into a
-partial result, which a command prints. For a caller in Python, ``reraising_ctrl_c`` raises it again.
+A second Ctrl-C raises at once, if that is safe. ``time_limit`` interrupts work that does not poll. Engines turn an
+interrupt into a partial result, which a command prints. For a caller in Python, ``reraising_ctrl_c`` raises it again.
 """
 
 from __future__ import annotations
@@ -178,6 +178,29 @@ def interruptible(deadline: Deadline) -> Iterator[None]:
         deadline.check_time()
 
 
+_BINDINGS = ("z3.", "llvmlite.binding.", "numpy._core._internal")
+_FRAGILE_IN_BINDINGS = (
+    # A half-built term of Z3 frees native memory that is still in use.
+    "__init__",
+    "__del__",
+    # ctypes turns an exception in these into an ``ArgumentError``.
+    "from_param",
+    "_as_parameter_",
+)
+
+
+def _is_fragile(frame: FrameType | None) -> bool:
+    """Return whether the handler of a signal must not raise here. All these places are left quickly."""
+    while frame is not None:
+        function = frame.f_code.co_name
+        if function == "__set_name__":  # Python 3.11 would raise a ``RuntimeError``
+            return True
+        if function in _FRAGILE_IN_BINDINGS and frame.f_globals.get("__name__", "").startswith(_BINDINGS):
+            return True
+        frame = frame.f_back
+    return False
+
+
 @dataclass
 class _Watch:
     """Stands in for the caller's handler of SIGINT, and remembers whether Ctrl-C has interrupted the work."""
@@ -191,7 +214,9 @@ class _Watch:
             handler(signum, frame)
         except KeyboardInterrupt:
             note_interrupt(signum)
-            raise
+            # Ctrl-C is noted, so the next poll raises it.
+            if signum != signal.SIGINT or not _is_fragile(frame):
+                raise
 
 
 _watches: list[_Watch] = []
@@ -240,7 +265,7 @@ def _recording_interrupts() -> Iterator[None]:
 def _on_interrupt(signum: int, frame: FrameType | None) -> None:
     note_interrupt(signum)
     deadlines = _deadlines.get()
-    if all(active.is_interrupted for active in deadlines):
+    if all(active.is_interrupted for active in deadlines) and not _is_fragile(frame):
         raise KeyboardInterrupt
     for active in deadlines:
         active.is_interrupted = True
@@ -363,18 +388,18 @@ _CONTEXT_MANAGER_CODE = {
 
 
 def _on_alarm(signum: int, frame: FrameType | None) -> None:
-    """Interrupt the work, unless that is unsafe at this point.
+    """Interrupt the work, unless that is unsafe at this point. The alarm repeats.
 
     In a finalizer or a hook of a fork, Python would print and drop the exception. While a context manager is entered
     or exited, its resources would leak.
     """
-    if _uninterrupted_process == os.getpid():
+    if _uninterrupted_process == os.getpid() or _is_fragile(frame):
         return
     caller = frame
     while caller is not None:
         code = caller.f_code
         if code.co_name in ("__del__", "_fork") or code in _CONTEXT_MANAGER_CODE:
-            return  # the alarm repeats
+            return
         caller = caller.f_back
     _simulate_interrupt(signum, frame)
 

@@ -150,13 +150,6 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
         return EXIT_USAGE
     except (ConclaveError, InternalError) as bug:
         return _report_bug(str(bug))
-    except (KeyboardInterrupt, RuntimeError) as problem:
-        # Python wraps a Ctrl-C during the creation of a class in a RuntimeError.
-        if not isinstance(problem, KeyboardInterrupt) and not isinstance(problem.__cause__, KeyboardInterrupt):
-            return _report_crash()
-        on_finished()
-        print("conclave: interrupted", file=sys.stderr)
-        return EXIT_FAILED
     except GaveUp as problem:
         print(f"conclave: {problem}", file=sys.stderr)
         return EXIT_FAILED
@@ -166,8 +159,21 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
     except OSError as problem:
         print(f"conclave: {_describe_os_error(problem)}", file=sys.stderr)
         return EXIT_USAGE
-    except Exception:  # Python's own exit status, 1, would pass for a violation
-        return _report_crash()
+    except (KeyboardInterrupt, Exception) as problem:
+        if not _is_interrupt(problem):
+            return _report_crash()  # Python's own exit status, 1, would pass for a violation
+        on_finished()
+        print("conclave: interrupted", file=sys.stderr)
+        return EXIT_FAILED
+
+
+def _is_interrupt(problem: BaseException) -> bool:
+    """Return whether this is a ``KeyboardInterrupt``, perhaps wrapped. Python's own handler raises it anywhere."""
+    from ctypes import ArgumentError  # not needed at start-up
+
+    if isinstance(problem, ArgumentError):
+        return "KeyboardInterrupt" in str(problem)  # ctypes keeps only the text
+    return isinstance(problem, KeyboardInterrupt) or isinstance(problem.__cause__, KeyboardInterrupt)
 
 
 def _report_crash() -> int:

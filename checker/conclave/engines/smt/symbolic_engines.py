@@ -114,11 +114,13 @@ class SymbolicEngines:
         return _run_limited(effort, decide)
 
     def search(
-        self, goal: SafetyGoal, effort: Effort, listed: Callable[[], SafetyGoal] | None = None
+        self, predicate: Predicate, scope: Scope, effort: Effort, listed: Callable[[], SafetyGoal]
     ) -> SymbolicResult:
-        return _run_limited(
-            effort, lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth)
-        )
+        def decide(limits: Limits) -> SymbolicResult:
+            goal = self.goal(predicate, scope)
+            return BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth)
+
+        return _run_limited(effort, decide)
 
     def decide_by_final_states(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:
         """Decide a temporal formula from the final states of runs.
@@ -126,9 +128,9 @@ class SymbolicEngines:
         ``ends_well`` holds in a state if no run ends there, or if ending there satisfies the formula. The formula holds
         if all runs are finite and end well. A run to another end is reported as a violation, but may be spurious.
         """
-        goal = self.goal(ends_well, Scope.ALWAYS)
 
         def decide(limits: Limits) -> SymbolicResult:
+            goal = self.goal(ends_well, Scope.ALWAYS)
             rounds = self.rounds(limits)
             conflicts = sat.HARD_CONFLICTS if effort.rounds_only else TERMINATION_CONFLICTS
             search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), max_conflicts=conflicts)

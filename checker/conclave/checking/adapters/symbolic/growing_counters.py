@@ -46,8 +46,8 @@ class GrowingCounters:
 
         original_goal: the property in the original model, whose states are enumerated if that may help.
         """
-        goal = self.engines.goal(self.engines.system.predicates[k], prop.scope)
-        return self._carry_over(self.engines.search(goal, effort, original_goal), effort)
+        result = self.engines.search(self.engines.system.predicates[k], prop.scope, effort, original_goal)
+        return self._carry_over(result, effort)
 
     def decide_by_ends(self, formula: Formula, effort: Effort) -> SymbolicResult | None:
         """Like ``check``, for an LTL formula; see ``finite_runs.py``."""
