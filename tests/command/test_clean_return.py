@@ -7,14 +7,15 @@ import subprocess
 import sys
 import threading
 import time
-from contextlib import suppress
+from contextlib import contextmanager, suppress
+from itertools import count
 from pathlib import Path
 
 import pytest
 
 from conclave import assert_holds, check, check_faults, explore
 from conclave.base.channel import Channel
-from conclave.base.deadline import Cause, Deadline, OutOfTime, reraising_ctrl_c, time_limit
+from conclave.base.deadline import Cause, Deadline, OutOfTime, interruptible, reraising_ctrl_c, time_limit
 from conclave.base.waiting import start_in_thread
 from conclave.base.worker import FreshWorker, Worker, contained
 from conclave.checking.adapters.auto.worker import start_engine
@@ -106,6 +107,57 @@ def test_every_engine_stops(engine, by_ctrl_c, seconds):
         check("bully", n=5, crashes=1, engine=engine, seconds=None if by_ctrl_c else seconds)
         user.cancel()
     user.join()
+
+
+BOUNDED_ELECTION = """
+from conclave import *
+
+class M(Election):
+    n = Param(2)
+    term = Map(Election.Node, {term})
+    leads = Var(bool)
+
+    @rule
+    def campaign(self):
+        when(not self.leads)
+        within(self.term[0] <= self.term[1])
+        self.term[0] += 1
+
+    @rule
+    def win(self):
+        when(not self.leads)
+        self.leads = True
+
+    def is_leader(self, i):
+        return i == 0 and self.leads
+"""
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("term", ["Range(3)", "Counter(spread=2)"])
+def test_no_query_of_the_solver_swallows_ctrl_c(term, tmp_path, monkeypatch, capsys):
+    model = tmp_path / "model.py"
+    model.write_text(BOUNDED_ELECTION.format(term=term))
+
+    def count_queries(interrupted):
+        queries = count(1)
+
+        @contextmanager
+        def query(limits):
+            with interruptible(limits):
+                if next(queries) == interrupted:
+                    signal.raise_signal(signal.SIGINT)
+                yield
+
+        monkeypatch.setattr("conclave.engines.smt.symbolic_engines.interruptible", query)
+        main(["run", str(model), "--engine=bmc", "--bounded", "--property=termination", "--property=recovery"])
+        return next(queries) - 1
+
+    total = count_queries(None)
+    assert total > 2
+    for interrupted in range(1, total + 1):
+        assert count_queries(interrupted) == interrupted
+        assert "interrupted" in capsys.readouterr().out
 
 
 def test_the_watchdog_of_actors_ends():

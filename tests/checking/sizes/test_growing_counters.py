@@ -9,6 +9,7 @@ from conclave.engines.smt.effort import Effort
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.results.verdict import Outcome
 
 
 class Tickets(Model):
@@ -66,4 +67,4 @@ def test_the_horizon_is_noticed_in_the_middle_of_a_round(position: int) -> None:
     engines = SymbolicEngines(compile_model(Detour(position=position)))
     while engines.rounds(Limits()).extend():
         pass
-    assert engines.stays_within_bounds(Effort()) == (position > 4)
+    assert engines.check_bounds(Effort()).outcome is (Outcome.HOLDS if position > 4 else Outcome.VIOLATED)

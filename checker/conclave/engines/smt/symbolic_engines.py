@@ -76,8 +76,8 @@ class SymbolicEngines:
         if rounds is not None:
             rounds.clauses.solver.close()
 
-    def stays_within_bounds(self, effort: Effort) -> bool:
-        """Return whether the unrolled runs provably avoid the horizon. Return False if a limit is reached.
+    def check_bounds(self, effort: Effort) -> SymbolicResult:
+        """Check that the unrolled runs avoid the horizon.
 
         Every step is optional, so each state along a run is also the last state of a shorter run.
         """
@@ -91,7 +91,7 @@ class SymbolicEngines:
             is_reached = any(rounds.clauses.is_sat(literal) for literal in reached)
             return SymbolicResult(Outcome.VIOLATED if is_reached else Outcome.HOLDS, "")
 
-        return _run_limited(effort, check_horizon).outcome is Outcome.HOLDS
+        return _run_limited(effort, check_horizon)
 
     def goal(self, predicate: Predicate, scope: Scope) -> SafetyGoal:
         return SafetyGoal(self.encoding, predicate, scope)

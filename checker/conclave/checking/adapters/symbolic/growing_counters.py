@@ -59,8 +59,12 @@ class GrowingCounters:
             return result
         if result.initial is not None:
             return self._normalize_run(result)
-        if self._may_prove and self.engines.stays_within_bounds(effort):
-            return result
+        if self._may_prove:
+            within_bounds = self.engines.check_bounds(effort)
+            if within_bounds.interrupted:
+                return within_bounds
+            if within_bounds.outcome is Outcome.HOLDS:
+                return result
 
         # Runs may pass the limit of the counters, so neither a proof nor a depth carries over.
         if result.outcome is Outcome.HOLDS:

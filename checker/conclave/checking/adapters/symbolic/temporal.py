@@ -38,6 +38,7 @@ class TemporalCheck:
     def __init__(self, query: SymbolicQuery, prop: TemporalProperty, formula: Formula, effort: Effort) -> None:
         self._query = query
         self._prop = prop
+        self._interrupted: SymbolicResult | None = None
         with formula_errors(prop):
             self._formula = resolve_atoms(query.model, formula)
 
@@ -60,6 +61,8 @@ class TemporalCheck:
 
         horizon = self._query.engines.system.horizon if growing is None or result.listed else ()
         if result.outcome is Outcome.HOLDS and horizon and not self._holds_at_horizon():
+            if self._interrupted is not None:
+                return self._answer(self._interrupted, horizon)
             reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
             return self._answer(replace(result, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason), horizon)
 
@@ -73,7 +76,10 @@ class TemporalCheck:
     def _check_final_states(self, formula: Formula, ends_at_horizon: bool = False) -> SymbolicResult:
         engines = self._query.engines
         check = FinalStateCheck(engines.system, formula, ends_at_horizon)
-        return engines.decide_by_final_states(check.predicate, self._effort)
+        result = engines.decide_by_final_states(check.predicate, self._effort)
+        if result.interrupted:
+            self._interrupted = SymbolicResult(Outcome.UNKNOWN, "interrupted", cause=Cause.INTERRUPT)
+        return result
 
     def _holds_at_horizon(self) -> bool:
         """Return whether the formula also holds for runs that the horizon cuts off, if they stutter there forever."""
