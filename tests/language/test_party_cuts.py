@@ -229,9 +229,19 @@ def test_a_fault_may_be_on_by_default(fault: str) -> None:
     assert [rule.name for rule in declared.rules] == [rule.name for rule in given.rules]
 
 
-class Settings:
+class BaseSettings:
     def __init__(self, actor):
         self.cuts = actor.cut_links
+
+
+class Settings(BaseSettings):
+    pass
+
+
+class Statistics:
+    def __init__(self):
+        self.cut_links = 0
+        self.party_cuts = self.cut_links
 
 
 @pytest.mark.parametrize("fault", ["party_cuts", "cut_links"])
@@ -254,9 +264,8 @@ def test_a_default_of_an_actor_is_the_fault_unless_the_actor_reads_it(fault: str
                 self.leader = 1
 
     readers = {"party_cuts": lambda self: self.party_cuts, "cut_links": lambda self: Settings(self).cuts}
-    cls = type(
-        "Declared", (Client,), {fault: Param(1), "greeting": readers[fault] if is_read else lambda self: "cut_links"}
-    )
+    greeting = readers[fault] if is_read else lambda self: Statistics() and "cut_links"
+    cls = type("Declared", (Client,), {fault: Param(1), "greeting": greeting})
     assert bool(check(cls, properties="termination", n=2).violated) != is_read
 
 

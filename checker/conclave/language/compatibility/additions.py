@@ -175,12 +175,23 @@ def names_in_classes(classes: Iterable[type]) -> set[str]:
         methods = [*functions_of([cls])]
         _, functions = reachable(object, methods)  # without the inherited methods, which read the fault
         named = (function.__globals__.get(name) for function in functions for name in names_in(function.__code__))
-        helpers = [value for value in named if isinstance(value, type) and is_users(value)]
-        names, functions = reachable(object, [*methods, *functions_of(helpers)])
-        found |= names
+        helpers = [base for value in named if isinstance(value, type) for base in value.__mro__ if is_users(base)]
+        foreign = set(functions_of(helpers)) - set(methods)
+        names, functions = reachable(object, [*methods, *foreign])
+        for function in functions:
+            own = _own_attributes(function) if function in foreign else set()
+            found |= set(names_in(function.__code__)) - own
         if names & {"getattr", "parameters"}:
             found |= {text for function in functions for text in function.__code__.co_consts if isinstance(text, str)}
     return found
+
+
+def _own_attributes(method: FunctionType) -> set[str]:
+    """Return the names that a method uses only on its own object."""
+    if method.__code__.co_varnames[:1] != ("self",):  # a static method may get the model first
+        return set()
+    uses = uses_in(method)
+    return {use.name for use in uses} - {use.name for use in uses if not use.on_self}
 
 
 def _is_method(addition: Addition, name: str) -> bool:
