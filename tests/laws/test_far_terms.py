@@ -68,6 +68,12 @@ NUMBERS = {
     "ballot": WITHIN | {"sent": "self.term[i] * 10 + 1", "number": "message // 10"},
     "pair": WITHIN
     | {"carries": "tuple[int, int]", "sent": "(self.term[i], 255)", "number": "message[0] + (message[1] != 255)"},
+    "shared field": WITHIN
+    | {
+        "carries": "tuple[bool, int]",
+        "sent": "(True, self.term[i]) if self.resets else (False, self.term[i] * 1000)",
+        "number": "message[1] if message[0] else 1",
+    },
     "copy": WITHIN | {"number": "self.seen"},
     "distance": PLAIN | {"term": "Counter(spread=3)", "bound": "", "number": "message - self.term[i]"},
 }
@@ -105,12 +111,12 @@ def campaigns(number: str, formula: str, threshold: int) -> Question:
     return Question(source).given(slow_links=0, latency=0).about("uniqueness")
 
 
-def mixed(formulas: list[str], count: int) -> list:
-    pairs = [*product(NUMBERS, formulas)]
+def mixed(numbers: list[str], formulas: list[str], count: int) -> list:
+    pairs = [*product(numbers, formulas)]
     return some(Random(0).sample(pairs, len(pairs)), count)
 
 
-@pytest.mark.parametrize(("number", "formula"), mixed(FAR, 3))
+@pytest.mark.parametrize(("number", "formula"), mixed([*NUMBERS], FAR, 3))
 def test_a_far_threshold_gets_no_proof(number: str, formula: str) -> None:
     assert answer(campaigns(number, formula, 2)).verdicts["uniqueness"] == VIOLATED
     question = campaigns(number, formula, Random(number + formula).randint(2_100, 3_900))
@@ -139,7 +145,34 @@ def test_a_threshold_that_is_chosen_at_the_start_gets_no_proof(number: str) -> N
         require(answer(question).verdicts["uniqueness"] == expected, f"uniqueness is not {expected}", question)
 
 
-@pytest.mark.parametrize(("number", "formula"), mixed(HARMLESS, 2))
+DEADLINES = {
+    "constant": ("message", "int, initial=1", "K", "message >= self.limit"),
+    "sum": ("message", "int", "self.term[0] + K", "message >= self.limit"),
+    "absolute sum": ("message", "int, initial=1", "self.term[0] + K", "message >= self.limit and message > 0"),
+    "sum of a counter": ("distance", "Term", "self.term[0] + K", "message >= self.limit"),
+    "chosen sum": ("distance", "bool", "True", "message >= (self.term[i] + K if self.limit else self.term[i])"),
+    "bit of a quotient": ("message", "bool", "True", "message // min(K, 16) & min(K, 8)"),
+}
+
+
+@pytest.mark.parametrize("deadline", some([*DEADLINES], 1))
+def test_a_threshold_that_is_computed_in_two_steps_gets_no_proof(deadline: str) -> None:
+    number, declared, stored, test = DEADLINES[deadline]
+    for threshold, allowed in (1, [VIOLATED]), (1000, [VIOLATED, UNKNOWN]):
+        source = campaigns(number, "False", threshold).source
+        source = source.replace(f"self.seen is not None and is_far({NUMBERS[number]['number']})", test)
+        source = source.replace("self.seen = self.term[sender]", "")
+        source = source.replace("    usurps =", f"    limit = Var({declared})\n    usurps =")
+        source = source.replace("self.resets += 1", f"self.resets += 1; self.limit = {stored}")
+        question = Question(source).given(slow_links=0, latency=0).about("uniqueness")
+        require(answer(question).verdicts["uniqueness"] in allowed, f"uniqueness is none of {allowed}", question)
+
+
+# A stated limit: a ballot in the field of a term counts as a threshold for that term.
+UNSHARED = [number for number in NUMBERS if number != "shared field"]
+
+
+@pytest.mark.parametrize(("number", "formula"), mixed(UNSHARED, HARMLESS, 2))
 def test_a_formula_without_a_far_threshold_leaves_the_proof(number: str, formula: str) -> None:
     question = campaigns(number, formula, 0)
     require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)

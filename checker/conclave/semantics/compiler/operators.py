@@ -183,8 +183,8 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
         counter = evaluator.not_none(counter, "None where a number is needed", node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
-            if not increment.is_const:  # comparable_pair sees only the least offset
-                terms.has_wide_distance |= increment.high > max(counter.type.spread, 1)
+            # Once the sum is stored or chosen, a comparison does not show the increment.
+            terms.has_wide_distance |= increment.high > max(counter.type.spread, 1)
             total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 

@@ -32,9 +32,14 @@ class Reach(NamedTuple):
     def grows(self) -> bool:
         return self.half != self.whole
 
+    @property
+    def pace(self) -> int:
+        """How far the span widens in the second half of the bound."""
+        return (self.whole[1] - self.half[1]) + (self.half[0] - self.whole[0])
+
 
 class Reaches:
-    """Gives an expression up to two reaches, since it may be a term in one state and a constant in another.
+    """Gives an expression up to three reaches, since it may be a constant, a term or a ballot, depending on the state.
 
     sources: the reaches of cells and of distances between counters.
     writes: what is written to each field of a message, queue or bag, and to each cell by its number.
@@ -97,8 +102,12 @@ class Reaches:
 
 
 def _merged(reaches: list[Reach]) -> list[Reach]:
-    groups = ([reach for reach in reaches if reach.grows == grows] for grows in (False, True))
-    return [Reach(*map(_hull, zip(*group, strict=True))) for group in groups if group]
+    """The slowest numbers stay apart, because a hull would pass a threshold that they do not."""
+    slowest = min((reach.pace for reach in reaches if reach.grows), default=0)
+    fixed = [reach for reach in reaches if not reach.grows]
+    slow = [reach for reach in reaches if reach.grows and reach.pace <= 2 * slowest]
+    fast = [reach for reach in reaches if reach.grows and reach.pace > 2 * slowest]
+    return [Reach(*map(_hull, zip(*group, strict=True))) for group in (fixed, slow, fast) if group]
 
 
 def _hull(spans: Iterable[Span]) -> Span:

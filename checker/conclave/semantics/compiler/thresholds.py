@@ -62,11 +62,19 @@ class ThresholdTerms(KnownBitsTerms):
         try:
             reaches = Reaches(self._sources, self._writes, self._reads, self._bound)
             uses = {(op, *pair) for op, a, b in self._uses for pair in product(reaches.of(a), reaches.of(b))}
+            if any(self._starts_far(cell, reaches) for cell in self._ceilings):
+                return True
         except TooLarge:
             return True
         rounds = self._bound // 2
         period = math.lcm(*(_period(*use, rounds) for use in uses))  # two remainders are 0 together only then
         return super().has_far_threshold() or period > rounds or any(_is_far(*use, rounds) for use in uses)
+
+    def _starts_far(self, cell: int, reaches: Reaches) -> bool:
+        """A stored threshold has a ceiling, like the terms that it is compared with, but jumps over it at once."""
+        written = {reach.first[1] for number in self._writes[cell] for reach in reaches.of(number)}
+        known = written - self._rooms  # the end of a type says nothing about the value
+        return max(known, default=0) > self._ceilings[cell] // 2
 
     # The numbers that grow.
 
@@ -154,4 +162,6 @@ def _period(op: Op, a: Reach, b: Reach, rounds: int) -> int:
     stride, rest = divmod(a.half[1] - a.first[1], max(rounds - 1, 1))  # a ballot may grow by 1000 in each round
     if stride and not rest:
         modulus //= math.gcd(modulus, stride)
+    elif not stride:  # a quotient takes several rounds for each unit
+        modulus *= max(rounds // max(a.half[1] - a.half[0], 1), 1)
     return modulus if 0 < modulus <= _OVERFLOW else 1
