@@ -120,7 +120,7 @@ class SymbolicEngines:
             goal = self.goal(predicate, scope)
             return BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth)
 
-        return _run_limited(effort, decide)
+        return self._run_encoded(effort, decide)
 
     def decide_by_final_states(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:
         """Decide a temporal formula from the final states of runs.
@@ -142,13 +142,26 @@ class SymbolicEngines:
                 return result
             return replace(result, loop_start=len(result.steps))  # The run stutters in its last state.
 
-        return _run_limited(effort, decide)
+        return self._run_encoded(effort, decide)
 
     def find_lasso(self, formula: Formula, matches: StepMatcher, effort: Effort) -> SymbolicResult:
         """Run ``LassoSearch`` on an LTL formula with resolved atoms. Raise ``UsageError`` for CTL."""
         return _run_limited(
             effort, lambda limits: LassoSearch(self.encoding, formula, matches, limits).search(effort.depth)
         )
+
+    def _run_encoded(self, effort: Effort, work: Callable[[Limits], SymbolicResult]) -> SymbolicResult:
+        """All queries share the encoding. If it took from their time, each might begin it again, and none finish."""
+
+        def encode(limits: Limits) -> SymbolicResult:
+            _ = self.encoding
+            return SymbolicResult(Outcome.HOLDS, "")
+
+        if effort.seconds and "encoding" not in vars(self):
+            encoded = _run_limited(replace(effort, seconds=None), encode)
+            if encoded.outcome is not Outcome.HOLDS:
+                return encoded
+        return _run_limited(effort, work)
 
 
 def _run_limited(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> SymbolicResult:
