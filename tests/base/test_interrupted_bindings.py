@@ -14,6 +14,8 @@ import pytest
 import z3
 
 from conclave.base.deadline import Deadline, Interrupted, check_deadlines, interruptible, reraising_ctrl_c, time_limit
+from conclave.engines.smt.limits import Limits
+from conclave.engines.smt.sat import CadicalSolver
 
 WORK = {
     "z3": lambda: z3.is_true(z3.simplify(z3.Bool("leads"))),
@@ -60,6 +62,16 @@ def run_with_signal(work, signum, moment):
     return next(moments)
 
 
+def interrupt_each_line(work, interrupt):
+    work()  # a first call may set up the library
+
+    for moment in range(run_with_signal(work, None, None)):
+        with pytest.raises((KeyboardInterrupt, Interrupted)), interrupt() as signum:
+            run_with_signal(work, signum, moment)
+            if interrupt is alarm:  # it repeats
+                signal.raise_signal(signum)
+
+
 @pytest.fixture
 def references(monkeypatch):
     """Counts the references to each term of Z3, and frees none, so that a failure cannot harm other tests."""
@@ -72,17 +84,19 @@ def references(monkeypatch):
 
     def decrease(context, term):
         counts[term.value] -= 1
+        assert counts[term.value] >= 0  # a finalizer reports this as unraisable
 
     monkeypatch.setattr(z3.z3, "Z3_inc_ref", increase)
     monkeypatch.setattr(z3.z3, "Z3_dec_ref", decrease)
-    return counts
 
 
 @pytest.fixture(autouse=True)
 def _ctrl_c_and_no_garbage():
     handler = signal.signal(signal.SIGINT, signal.default_int_handler)
     gc.collect()
+    gc.disable()  # its callbacks would count as lines of the work
     yield
+    gc.enable()
     signal.signal(signal.SIGINT, handler)
 
 
@@ -91,13 +105,32 @@ def _ctrl_c_and_no_garbage():
 def test_an_interrupt_at_any_line_damages_nothing(library, interrupt, references, monkeypatch):
     printed = []
     monkeypatch.setattr(sys, "unraisablehook", lambda details: printed.append(details.exc_type))
-    work = WORK[library]
-    work()  # a first call may set up the library
-
-    for moment in range(run_with_signal(work, None, None)):
-        with pytest.raises((KeyboardInterrupt, Interrupted)), interrupt() as signum:
-            run_with_signal(work, signum, moment)
-            if interrupt is alarm:  # it repeats
-                signal.raise_signal(signum)
-        assert min(references.values(), default=0) >= 0
+    interrupt_each_line(WORK[library], interrupt)
     assert not printed
+
+
+@pytest.mark.parametrize("interrupt", [alarm, ctrl_c, second_ctrl_c])
+def test_no_solver_is_freed_twice(interrupt, monkeypatch):
+    solvers = pytest.importorskip("pysat.solvers")
+    freed = []
+    monkeypatch.setattr(solvers.pysolvers, "cadical195_del", lambda solver, proof: freed.append(solver))
+
+    interrupt_each_line(lambda: solvers.Solver(name="cadical195").delete(), interrupt)
+    gc.collect()
+    assert set(Counter(map(id, freed)).values()) == {1}
+
+
+def test_pythons_own_handler_waits_until_a_solver_is_freed(monkeypatch):
+    solvers = pytest.importorskip("pysat.solvers")
+    freed = []
+
+    def free(solver, proof):
+        freed.append(solver)
+        if len(freed) == 1:
+            signal.raise_signal(signal.SIGINT)
+
+    monkeypatch.setattr(solvers.pysolvers, "cadical195_del", free)
+    with pytest.raises(KeyboardInterrupt):
+        CadicalSolver(Limits()).close()
+    gc.collect()
+    assert len(freed) == 1

@@ -178,11 +178,14 @@ def interruptible(deadline: Deadline) -> Iterator[None]:
         deadline.check_time()
 
 
-_BINDINGS = ("z3.", "llvmlite.binding.", "numpy._core._internal")
+_BINDINGS = ("z3.", "pysat.", "llvmlite.binding.", "numpy._core._internal")
 _FRAGILE_IN_BINDINGS = (
     # A half-built term of Z3 frees native memory that is still in use.
     "__init__",
     "__del__",
+    # A half-closed object frees its native memory again in its finalizer.
+    "delete",
+    "close",
     # ctypes turns an exception in these into an ``ArgumentError``.
     "from_param",
     "_as_parameter_",

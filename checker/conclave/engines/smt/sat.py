@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 import z3
 from z3 import z3core
 
-from conclave.base.deadline import check_deadlines, deadline_scope
+from conclave.base.deadline import check_deadlines, deadline_scope, uninterrupted
 from conclave.base.worker import FreshWorker
 from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Literal
 from conclave.engines.smt.external_solvers import Cadical, serve_cadical
@@ -153,7 +153,8 @@ class CadicalSolver(SatSolver):
 
     def close(self) -> None:
         if isinstance(self._solver, Cadical):
-            self._solver.close()
+            with uninterrupted():  # else PySAT would free the solver again in its finalizer
+                self._solver.close()
         else:
             self._solver.stop()
 
