@@ -71,7 +71,7 @@ NUMBERS = {
     "shared field": WITHIN
     | {
         "carries": "tuple[bool, int]",
-        "sent": "(True, self.term[i]) if self.resets else (False, self.term[i] * 1000)",
+        "sent": "(True, self.term[i]) if self.resets else (False, self.term[i] * 200)",
         "number": "message[1] if message[0] else 1",
     },
     "copy": WITHIN | {"number": "self.seen"},
