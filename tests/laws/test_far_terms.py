@@ -150,6 +150,8 @@ DEADLINES = {
     "sum": ("message", "int", "self.term[0] + K", "message >= self.limit"),
     "absolute sum": ("message", "int, initial=1", "self.term[0] + K", "message >= self.limit and message > 0"),
     "sum of a counter": ("distance", "Term", "self.term[0] + K", "message >= self.limit"),
+    "end of a type": ("message", "int, initial=1", "min(K, 255)", "message >= self.limit"),
+    "long sum": ("distance", "Term", "self.term[0]" + " + K // 25" * 12, "message >= self.limit"),
     "chosen sum": ("distance", "bool", "True", "message >= (self.term[i] + K if self.limit else self.term[i])"),
     "bit of a quotient": ("message", "bool", "True", "message // min(K, 16) & min(K, 8)"),
 }

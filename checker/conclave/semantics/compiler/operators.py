@@ -184,7 +184,8 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
             # Once the sum is stored or chosen, a comparison does not show the increment.
-            terms.has_wide_distance |= increment.high > max(counter.type.spread, 1)
+            earlier = max(counter.leaf.low, 0)  # what has been added already, and has widened the type
+            terms.has_wide_distance |= earlier + increment.high > max(counter.type.spread - earlier, 1)
             total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 

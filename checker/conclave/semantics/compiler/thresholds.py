@@ -73,8 +73,7 @@ class ThresholdTerms(KnownBitsTerms):
     def _starts_far(self, cell: int, reaches: Reaches) -> bool:
         """A stored threshold has a ceiling, like the terms that it is compared with, but jumps over it at once."""
         written = {reach.first[1] for number in self._writes[cell] for reach in reaches.of(number)}
-        known = written - self._rooms  # the end of a type says nothing about the value
-        return max(known, default=0) > self._ceilings[cell] // 2
+        return max(written, default=0) > self._ceilings[cell] // 2
 
     # The numbers that grow.
 
