@@ -6,7 +6,7 @@ can thus change what a fault does. ``override`` says that this is meant.
 
 import linecache
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, NamedTuple, TypeVar, cast
@@ -83,7 +83,8 @@ class Replacement:
 
 def suppressed_steps(cls: type) -> list[Replacement]:
     """Return the environment steps that a model replaces or removes without calling them."""
-    return [method for method in _suppressed_methods(cls) if _is_step(method.environment, method.name)]
+    steps = [method for method in _overridden_methods(cls) if _is_step(method.environment, method.name)]
+    return list(_suppressed_methods(cls, steps))
 
 
 def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
@@ -91,7 +92,7 @@ def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
     yield from variable_clashes(cls).values()
 
     warned = set()
-    for replacement in _suppressed_methods(cls):
+    for replacement in _suppressed_methods(cls, _overridden_methods(cls)):
         if not replacement.is_intentional:
             warned.add(replacement.name)
             yield _suppression_warning(replacement)
@@ -166,9 +167,9 @@ def _overridden_methods(cls: type) -> Iterator[_OverriddenMethod]:
                     yield _OverriddenMethod(name, owners, environment)
 
 
-def _suppressed_methods(cls: type) -> Iterator[Replacement]:
-    """Yield the environment's steps, and their helpers with side effects, that the model never calls."""
-    for name, owners, environment in _overridden_methods(cls):
+def _suppressed_methods(cls: type, overridden: Iterable[_OverriddenMethod]) -> Iterator[Replacement]:
+    """Yield the overridden steps, and their helpers with side effects, that the model never calls."""
+    for name, owners, environment in overridden:
         overrides = [vars(owner)[name] for owner in owners]
         opaque = [owner for owner, value in zip(owners, overrides, strict=True) if not calls_base(value, name)]
         if not opaque:
