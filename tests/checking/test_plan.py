@@ -27,6 +27,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop, withheld
 from tests.checking.beyond.elections import SOURCE, election_blanks
 from tests.language.own_names import define
+from tests.random_cases import large, middle
 
 PATIENT = {"impatient": "self.lacks_leader(i)", "waits": "True", "resigns": "False", "grants": "True"}
 TIMEOUTS = ("@timeout(i=Election.Node, random=True)", "@timeout(i=Election.Node, after=(2, 3), random=True)")
@@ -93,7 +94,7 @@ def test_searches_in_the_background_change_no_verdict(seed):
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("seed", seeds(1, 6))
+@pytest.mark.parametrize("seed", [*seeds(1, 3), large(3), large(4), middle(5)])
 def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
     monkeypatch.setattr(counted_first, "_LARGE", 0)
     model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else PATIENT))

@@ -222,6 +222,7 @@ CALLS = {
 
 @pytest.mark.parametrize("call", [*list(CALLS)[:2], *map(middle, list(CALLS)[2:])])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
+@pytest.mark.usefixtures("small_heap")
 def test_ctrl_c_reaches_the_caller_at_any_moment(call, seed, tmp_path):
     draws = random.Random(seed)
     before = at_work()

@@ -133,7 +133,7 @@ def compare_histories(case: Case, interpreted: Interpreted) -> None:
                 queue.append(following)
 
 
-@batches(1, middle=15, full=75)
+@batches(1, middle=6, full=75)
 def test_the_interpreter_shows_the_same_at_each_time(seeds: range) -> None:
     for case in map(case_of, seeds):
         interpreted = Interpreted(case)

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.soundness
 
 MEMORY = 512 << 20
 MOST_STATES = 40_000
-SEEDS = [0, *map(middle, range(1, 6)), *map(large, range(6, 60))]
+SEEDS = [0, middle(1), large(2), *map(middle, range(3, 6)), *map(large, range(6, 60))]
 
 SOURCE = """
 from conclave import *
@@ -216,7 +216,7 @@ def test_verdicts_and_failovers_are_the_same(seed: int, monkeypatch: pytest.Monk
 @pytest.mark.parametrize(
     ("settings", "signs"),
     [
-        middle("bug=old_votes", "✗✓✓"),
+        large("bug=old_votes", "✗✓✓"),
         middle("most=3", "✓✗✗"),
         large("crashes=1", "✓✓✓"),
         large("bug=votes_twice", "✗✓✓"),

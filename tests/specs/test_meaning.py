@@ -12,6 +12,7 @@ import pytest
 from conclave import Election, Map, Optional, Param, Range, Var, check, fault, rule, when
 from conclave.checking.verify_certificate import check_certificate
 from conclave.semantics.results.verdict import Outcome
+from tests.random_cases import large, middle
 from tests.specs.test_recovery import STATES, Graph, endings, successors
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.base.errors.ConclaveWarning")
@@ -92,7 +93,7 @@ class Tables:
 
 
 @pytest.mark.soundness
-@pytest.mark.parametrize("seed", [*range(8), *(pytest.param(k, marks=pytest.mark.middle) for k in range(8, 48))])
+@pytest.mark.parametrize("seed", [*range(8), *map(middle, range(8, 23)), *map(large, range(23, 48))])
 def test_engines_agree_with_the_definitions(seed: int) -> None:
     random = Random(seed)
     in_turns = random.random() < 0.4

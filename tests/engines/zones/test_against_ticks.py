@@ -92,7 +92,7 @@ def compare_election(seed, folder):
     return compare(model, seed, ["stability"] if is_about_stability else ())
 
 
-@batches(3, middle=26, full=300)
+@batches(3, middle=12, full=300)
 def test_protocols(seeds: range) -> None:
     require_answers(sum(map(compare_protocol, seeds), Counter()))
 

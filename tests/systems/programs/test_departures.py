@@ -185,6 +185,7 @@ def flood():
         middle("flood()", departures.UNLIMITED_DATAGRAMS),
     ],
 )
+@pytest.mark.usefixtures("short_audit")
 def test_a_departure_is_named_only_if_it_is_used(tmp_path, call, line):
     main = f"if self.n == 2: {call}\ntime.sleep(1); self.leader = 0"
     assert [line in run(tmp_path, main, top=USES, n=n).assumptions for n in (1, 2)] == [False, True]
@@ -350,11 +351,12 @@ while True:
     ("options", "expected"),
     [
         ({}, "violated"),
-        middle({"tcp_keepalives_idle": "1"}, "violated"),
+        large({"tcp_keepalives_idle": "1"}, "violated"),
         middle({"tcp_keepalives_idle": "1", "tcp_keepalives_interval": "1"}, "holds"),
         middle({"idle_session_timeout": "2s"}, "holds"),
     ],
 )
+@pytest.mark.usefixtures("short_audit")
 def test_a_session_of_postgres_may_outlast_its_connection(tmp_path, options, expected):
     pytest.importorskip("pg8000")
     members = "store = Party('postgres', actor=PostgresServer); leader_within = 4"

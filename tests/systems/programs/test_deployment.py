@@ -15,6 +15,8 @@ from tests.random_cases import middle
 from tests.systems.programs.one_process import Cases, functions
 from tests.systems.programs.test_programs import write_program
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 IMPORTS = "import atexit, datetime, fcntl, os, platform, signal, socket, sys, threading, uuid"
 
 

@@ -15,6 +15,8 @@ from conclave.systems.programs.remarks import LOCK_NOTE
 from tests.random_cases import large, middle
 from tests.systems.programs.test_programs import write_program
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 TOP = """class Cleaner(str):
     def __del__(self): os.path.exists(self) and os.remove(str(self))
 import atexit, fcntl, os, signal, socket, sys, threading"""
