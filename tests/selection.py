@@ -1,11 +1,12 @@
 """The pytest plugin that chooses which tests run, and reports how many it has left out.
 
 ``pytest`` runs the tests in ``DEFAULT``, except for cases that are marked ``middle`` or ``full``. ``--middle`` runs all
-tests that are not marked ``full``, and ``--full`` runs everything.
+tests that are not marked ``full``, and ``--full`` runs everything. ``--sample`` thins out the middle tests.
 """
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any
@@ -23,12 +24,19 @@ DEFAULT = (
 )
 """What a plain ``pytest`` checks. An entry is the name of a marker, or the beginning of a test's id."""
 
+NEVER_SAMPLED = ("tests/laws/", "soundness", "tests/released/", "tests/test_docs.py")
+"""What ``--sample`` leaves whole: verdicts, and promises to users. The entries are like those of ``DEFAULT``."""
+
+_STRIDE = 3
+"""An even stride would meet only one value of a Boolean parameter."""
+
 _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
 """How many of the tests that were left out need ``--middle``, and how many need ``--full``."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--middle", action="store_true", help="run all folders; with -m middle, without the default tests")
+    parser.addoption("--sample", action="store_true", help="like --middle, with every third case of most middle tests")
     parser.addoption("--full", action="store_true", help="run all folders, all random cases and the longest tests")
 
 
@@ -50,9 +58,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
 
     needs_full = {item for item in items if _is_full(item)} - _named(items, config)
-    needs_middle = set()
-    if not (config.getoption("middle") or _is_narrowed(config)):
-        needs_middle = {item for item in items if item.get_closest_marker("middle")} - needs_full
+    middle = [item for item in items if item.get_closest_marker("middle") and item not in needs_full]
+    needs_middle = _needs_middle(middle, config)
     left_out = needs_middle | needs_full
     config.hook.pytest_deselected(items=[item for item in items if item in left_out])
     items[:] = [item for item in items if item not in left_out]
@@ -73,11 +80,29 @@ def pytest_testnodedown(node: Any) -> None:
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     middle, full = config.stash.get(_LEFT_OUT, (0, 0))
     if middle:
-        terminalreporter.write_line(f"Tests left out: {middle}. Add --middle to run them, or name a folder or a file.")
+        alternative = "" if config.getoption("sample") else ", or name a folder or a file"
+        terminalreporter.write_line(f"Tests left out: {middle}. Add --middle to run them{alternative}.")
     if full:
         terminalreporter.write_line(
             f"Long tests and further random cases left out: {full}. Add --full, which also generates more cases."
         )
+
+
+def _needs_middle(middle: list[pytest.Item], config: pytest.Config) -> set[pytest.Item]:
+    if config.getoption("middle"):
+        return set()
+    if config.getoption("sample"):
+        return set(middle) - _sample(middle)
+    return set() if _is_narrowed(config) else set(middle)
+
+
+def _sample(items: list[pytest.Item]) -> set[pytest.Item]:
+    """Evenly spread cases of each test function, starting with its first."""
+    by_function = defaultdict(list)
+    for item in items:
+        by_function[item.nodeid.partition("[")[0]].append(item)
+    spread = {item for cases in by_function.values() for item in cases[::_STRIDE]}
+    return spread | {item for item in items if _matches(item, NEVER_SAMPLED)}
 
 
 def _is_full(item: pytest.Item) -> bool:
@@ -85,10 +110,11 @@ def _is_full(item: pytest.Item) -> bool:
 
 
 def _is_default(item: pytest.Item) -> bool:
-    markers = {marker.name for marker in item.iter_markers()}
-    if markers & {"middle", "full"}:
-        return False
-    return item.nodeid.startswith(DEFAULT) or not markers.isdisjoint(DEFAULT)
+    return _matches(item, DEFAULT) and not _matches(item, ("middle", "full"))
+
+
+def _matches(item: pytest.Item, entries: tuple[str, ...]) -> bool:
+    return item.nodeid.startswith(entries) or any(marker.name in entries for marker in item.iter_markers())
 
 
 def _is_narrowed(config: pytest.Config) -> bool:

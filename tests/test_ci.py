@@ -81,7 +81,8 @@ def test_the_script_and_the_workflow_agree_on_the_newest_python() -> None:
 
 def test_the_script_runs_the_middle_selection_and_does_not_fail_for_benchmarks() -> None:
     script = (TOP / ".ci" / "run").read_text()
-    assert "--middle -m middle" in script
+    assert "--sample -m middle" in script
+    assert "run: .ci/run --middle" in (TOP / ".github" / "workflows" / "tests.yml").read_text()
     benchmarks = [line for line in script.splitlines() if "-m benchmarks" in line]
     assert benchmarks and all("|| echo" in line for line in benchmarks)
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.selection import DEFAULT
+from tests.selection import DEFAULT, NEVER_SAMPLED
 
 TOP = Path(__file__).parent.parent
 
@@ -67,6 +67,9 @@ def run(project: Path, options: str) -> str:
         ("-p xdist.plugin -n 2", "abcx", "dghy", "efijk"),
         ("--middle -m middle", "dghy", "", "efijk"),
         ("--middle", "abcdghxy", "", "efijk"),
+        ("--sample", "abcdgxy", "h", "efijk"),
+        ("--sample -m middle", "dgy", "h", "efijk"),
+        ("--sample --middle", "abcdghxy", "", "efijk"),
         ("--full", "abcdefghijkxy", "", ""),
         ("-m soundness", "xy", "", ""),
         ("-k test_law", "abcd", "", "ef"),
@@ -85,10 +88,17 @@ def test_a_case_runs_or_is_counted(
     assert re.findall(r"left out: (\d+)\. Add (--\w+)", output) == expected
 
 
+def test_a_sample_has_every_third_detail_and_all_verdicts(project: Path) -> None:
+    others = OTHERS.replace('"gh"', '"1234567"').replace('middle("y")', '*map(middle, "yz")')
+    (project / "tests" / "test_others.py").write_text(others)
+    output = run(project, "--sample -m middle")
+    assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list("147dyz")
+
+
 @pytest.mark.quick
-@pytest.mark.parametrize("entry", DEFAULT)
-def test_each_entry_of_the_default_exists(entry: str, pytestconfig: pytest.Config) -> None:
-    """Otherwise, renaming a file would silently take its tests out of the default selection."""
+@pytest.mark.parametrize("entry", sorted({*DEFAULT, *NEVER_SAMPLED}))
+def test_each_entry_of_the_tables_exists(entry: str, pytestconfig: pytest.Config) -> None:
+    """Otherwise, renaming a file would silently take its tests out of a selection."""
     path, _, case = entry.partition("::")
     markers = [line.partition(":")[0] for line in pytestconfig.getini("markers")]
     assert entry in markers or (TOP / path).exists()

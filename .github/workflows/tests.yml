@@ -46,7 +46,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install -y etcd-server redis-server spin
       - name: Default and middle tests
         if: env.FULL != 'true'
-        run: .ci/run
+        run: .ci/run --middle
       - name: Install ZooKeeper and Kubernetes
         if: env.FULL == 'true'
         run: |
