@@ -23,7 +23,7 @@ ROWS = [
     large("raft", "crashes=1 stale=true", "✓✓✓"),
     large("raft", "crashes=1 stale=true bug=restart_on_refusal", "✓✗✗"),
     large("raft", "crashes=1 bug=no_restart", "✓✓✗"),
-    large("raft", "crashes=1 bug=candidate_stops", "✓✗✗"),
+    middle("raft", "crashes=1 bug=candidate_stops", "✓✗✗"),
     large("raft", "bug=votes_twice", "✗✓✓"),
     middle("raft", "bug=old_votes", "✗✓✓"),
     large("raft", "period=3", "✓✓✗"),

@@ -351,7 +351,7 @@ while True:
     ("options", "expected"),
     [
         ({}, "violated"),
-        large({"tcp_keepalives_idle": "1"}, "violated"),
+        middle({"tcp_keepalives_idle": "1"}, "violated"),
         middle({"tcp_keepalives_idle": "1", "tcp_keepalives_interval": "1"}, "holds"),
         middle({"idle_session_timeout": "2s"}, "holds"),
     ],

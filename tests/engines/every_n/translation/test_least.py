@@ -17,7 +17,6 @@ from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.engines.every_n.against_interpreter import Instance, compare
 from tests.engines.every_n.validation.test_refinement import mistaken
-from tests.random_cases import some
 from tests.random_models import RandomModel
 
 SOURCE = """\
@@ -117,7 +116,7 @@ def model_with(condition: str = "True", declaration: str = "") -> Model:
     return RandomModel(SOURCE.format(condition=condition, declaration=declaration), ()).model()
 
 
-@pytest.mark.parametrize("condition", [*IDIOMS, *some([*generated()], 13)])
+@pytest.mark.parametrize("condition", [*IDIOMS, *generated()])
 def test_the_formulas_have_the_steps_of_python_and_no_others(condition: str, monkeypatch: pytest.MonkeyPatch) -> None:
     model = model_with(condition)
     rules = translate_rules(model)
