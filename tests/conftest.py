@@ -18,6 +18,9 @@ pytest_plugins = ["tests.selection"]
 # Tests start the commands of this environment, such as conclave, even if it is not activated.
 os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
 
+# How far a check widens its limits unasked depends on the machine. Tests of that demand a scope, or set a time.
+os.environ["CONCLAVE_WIDENING_SECONDS"] = "0"
+
 # Shells start what runs in the background with Ctrl-C ignored, for its child processes, too.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 

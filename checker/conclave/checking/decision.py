@@ -1,17 +1,13 @@
 """Turns evidence into verdicts. Once an engine has answered the user's question, nothing else changes one.
 
-A property gets a ✓ if all of these are true:
+A property *holds* if an engine has a proof, of the model or of a variant that has all its runs, and no question of
+``plan.py`` has a counterexample. The search itself may show that the proof says too little: runs reach the horizon in
+vain, ties go on, or a timeout starves. The property is then *unknown*.
 
-1. An engine has a proof: of the model, or of a variant that has all its runs.
-2. The proof leaves out no runs but those beyond the model's own bounds (``semantics/results/covering.py``).
-3. No variant whose runs carry over has a counterexample. ``plan.py`` tries longer stalls, no bounds, wider
-   horizons, outages with ties, near ties, more early timeouts, and competing candidates.
-4. No question has a doubt: that the proof is due to the horizon, that a bound stops time, that ties go on, that a
-   timeout starves, or that time, memory or Ctrl-C has ended the check before the search for starvation was over and
-   each variant of point 3 was at least sampled. With ``--disk``, a search for starvation that does not fit into
-   memory leaves an assumption instead. In a large model, or with a ``Timer``, near ties count as ties.
+It gets a ✓ if no artificial limit may have cut off a step, and otherwise a ◐ that names each limit (``cutoffs.py``).
+Work beyond a limit may refute with a replayed run, prove, or widen the scope of a ◐. It never casts a doubt.
 
-The ✓ names all that the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
+Both marks name what the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
 """
 
 from collections.abc import Iterable
@@ -28,13 +24,17 @@ from conclave.checking.evidence import (
     Figure,
     Guarded,
     LookedBeyond,
+    Ran,
+    SkippedNearTies,
     Unreached,
     Vacuous,
     Weaker,
+    Widened,
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 
@@ -70,6 +70,13 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             # A model error is reported even if nobody has asked for it.
             is_listed = any(verdict.property == found.property for verdict in result.verdicts)
             return result if is_listed else replace(result, verdicts=(found, *result.verdicts))
+        case Widened(proof, is_demanded) if not has_run(known := result.verdict(proof.property)):
+            first = known if known.narrower is None else known.narrower
+            return result.with_proof(replace(proof, narrower=None if is_demanded else first))
+        case Ran(found):
+            kept = (note for note in result.notes if not isinstance(note, NeverEnabledNote))
+            notes = (*kept, *(note for note in found.notes if isinstance(note, NeverEnabledNote)))
+            return replace(result, notes=notes, unreached=found.unreached)
         case Assumed(name, assumptions):
             return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
         case LookedBeyond(names, holding):
@@ -94,6 +101,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, trace=trace, beyond=beyond).as_unknown(stop, keeps_trace=not is_about_errors)
         case Guarded(verdict.property, safeguards):
             return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
+        case SkippedNearTies(names) if verdict.property in names:
+            return replace(verdict, skips_near_ties=True)
         case Vacuous(verdict.property, reason) if verdict.is_proof:
             return replace(verdict, vacuous=verdict.vacuous or reason)
         case Weaker(verdict.property, answers) if verdict.outcome is Outcome.UNKNOWN:

@@ -1,25 +1,16 @@
 """Puts one question to one engine, with larger sizes after each overflow. Its answer is no final verdict."""
 
-from dataclasses import replace
-
 from conclave.checking.asking.log import call_engine
 from conclave.checking.engine import engines
-from conclave.checking.questions import with_default_stall
 from conclave.language.data.sizes import open_sizes
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO, EVERY_N
+from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import Run
-
-
-def with_stall(request: Request, engine: str) -> Request:
-    model = request.model if engine == EVERY_N else with_default_stall(request.model)
-    return request if model is request.model else replace(request, model=model)
 
 
 def dispatch(request: Request, name: str) -> Run:
     """Let the subject have an engine answer the request."""
-    request = with_stall(request, name)
     _ = request.selection  # a model that is refined brings its sizes along
     if not request.finds_sizes:
         return call_engine(request, name)

@@ -93,6 +93,23 @@ class Figure(NamedTuple):
     failover: "Failover"
 
 
+class Widened(NamedTuple):
+    """Replaces a verdict by a proof with wider limits. ``is_demanded``: they do not depend on the machine's speed."""
+
+    proof: Verdict
+    is_demanded: bool = False
+
+
+class Ran(NamedTuple):
+    """A complete search with wider limits, which tells better which rules and lines never run."""
+
+    found: Run
+
+
+class SkippedNearTies(NamedTuple):
+    names: Collection[str]
+
+
 class CutShort(NamedTuple):
     """A search has ended for lack of time or memory, or by Ctrl-C."""
 
@@ -100,7 +117,21 @@ class CutShort(NamedTuple):
 
 
 Evidence = (
-    Answer | Doubt | Guarded | Assumed | Vacuous | Weaker | LookedBeyond | Unreached | CutShort | Limit | Figure | str
+    Answer
+    | Widened
+    | Doubt
+    | Guarded
+    | Assumed
+    | SkippedNearTies
+    | Vacuous
+    | Weaker
+    | LookedBeyond
+    | Unreached
+    | Ran
+    | CutShort
+    | Limit
+    | Figure
+    | str
 )
 """A ``Limit`` applies to all verdicts, and a string is a note."""
 

@@ -1,14 +1,14 @@
 """The plan of a check: the user's question, and then those of ``plan_of``. ``conclave run --plan`` prints them.
 
 Each further question yields evidence, from which ``decision.py`` revises the verdicts. It asks only about the
-properties that it can still change, and starts with the sizes that the first question has found.
+properties that it can still change, and starts with the sizes that the first question has found. If a ◐ remains, the
+same plan is followed again with wider limits.
 
 The strongest question does not come first, though its *holds* would settle the others. It has ten times the states or
 no end at all, and most drafts have a bug that the user's question shows at once, with the simplest run.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from copy import copy
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -19,14 +19,15 @@ from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check, answer
 from conclave.checking.asking.unknown import with_skipped_properties
 from conclave.checking.beyond.revision import beyond_horizon, start_first_walks, start_walks_with_counters
+from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
-from conclave.checking.questions import asks_about_rivals, has_default_stall, starves_as_given
-from conclave.checking.timing.urgency import has_clock, waits_in_rules
+from conclave.checking.questions import asks_about_rivals, starves_as_given
+from conclave.checking.timing.urgency import has_clock
 from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
@@ -62,15 +63,6 @@ def plan_of(check: Check) -> Iterator[Question]:
     yield Question("beyond the horizon", beyond_horizon, start_first_walks, start_walks_with_counters)
 
     if has_clock(request.model):
-        from conclave.checking.further.stopped_time import stopped_time
-
-        # Does a bound stop time before a timer has run out?
-        yield Question("stopped time", stopped_time)
-
-    # Does a bound end a fault before the nodes have done all that they would?
-    yield Question("wider horizons", _wider_horizons)
-
-    if has_clock(request.model):
         from conclave.checking.further.tied_outages import tied_outages
 
         # Does the limit on the time without a leader hold in the outages with a tie, too?
@@ -97,13 +89,6 @@ def plan_of(check: Check) -> Iterator[Question]:
         yield Question("competing candidates", competing_candidates, start_rivals)
 
 
-def _wider_horizons(check: Check) -> Iterator[Evidence]:
-    if waits_in_rules(check.request.model) and any(proof.horizon for proof in check.proofs):
-        from conclave.checking.further.wider_horizons import wider_horizons
-
-        yield from wider_horizons(check)
-
-
 def _near_ties(check: Check) -> Iterator[Evidence]:
     model = check.request.model
     if timing_of(model).has_durations and any(rule.is_clocked_tie for rule in model.rules):
@@ -120,17 +105,16 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
         as_given = check.result = _as_given(check, weaker)
-        if has_default_stall(request.model):
-            _settle_stall(check, weaker)
-
         for question in plan_of(check):
             with asking(question.name):
                 check.result = decide(check.result, question.evidence(check))
         check.result = decide(check.result, weaker.evidence(check.result))
+        check.result = decide(check.result, shared_counterexamples(check))
+        check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
-    check.result = decide(check.result, shared_counterexamples(check))
-    check.result = without_overturned_certificates(as_given, check.result)
-    return decide(check.result, remarks(check, compiled))
+        if check.result.bounded or request.wider > 1:
+            _widen(check, run_check)
+    return without_overturned_certificates(as_given, check.result)
 
 
 def _as_given(check: Check, weaker: WeakerQuestions) -> Run:
@@ -149,21 +133,16 @@ def _as_given(check: Check, weaker: WeakerQuestions) -> Run:
         return Checker.of(result.model).explain_growth(result)
 
 
-def _settle_stall(check: Check, weaker: WeakerQuestions) -> None:
-    """Ask the user's question again while its default stall turns out too short."""
-    from conclave.checking.further.longer_stalls import Restart, longer_stall
+def _widen(check: Check, run_check: Ask) -> None:
+    """Does a ◐ fail with wider limits, or while a link is silent for however long?"""
+    from conclave.checking.further.silent_link import silent_link, start_silent_link
+    from conclave.checking.further.wider_limits import wider_limits
 
-    while isinstance(longer := longer_stall(_watched(check, weaker)), Restart):
-        check.request = replace(check.request, model=longer.model, on_verdict=None)
-        check.result = decide(_as_given(check, weaker), longer.known)
-    weaker.pause()
-    check.result = decide(check.result, longer)
-
-
-def _watched(check: Check, weaker: WeakerQuestions) -> Check:
-    watched = copy(check)
-    watched.request = weaker.watching(check.request)
-    return watched
+    with asking("a silent link"):
+        start_silent_link(check)
+    check.result = decide(check.result, wider_limits(check, run_check))
+    with asking("a silent link"):
+        check.result = decide(check.result, silent_link(check))
 
 
 def _start_at_once(check: Check) -> None:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from conclave.base.exact import Time
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.network import FIFO
@@ -16,7 +17,7 @@ from conclave.language.parameter_text import parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import FairnessGroup
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts, has_unstated_budget, with_early_timeouts
-from conclave.language.timeouts.clock import PATIENCE
+from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
 from conclave.language.timeouts.rivals import rival_timing
@@ -85,23 +86,20 @@ def has_default_stall(model: Model) -> bool:
     return bool(model.parameters[SLOW_LINKS] or timing.pauses)
 
 
-def with_default_stall(model: Model) -> Model:
-    """Return the model with a stall that outlasts counted timeouts. Binding knows only the durations."""
-    if not has_default_stall(model):
-        return model
-    from conclave.checking.timing.patience import patience_of
-
-    time = patience_of(model).time
-    return model if time <= size_overrides(model).get(PATIENCE, 0) else resized(model, {PATIENCE: time})
+def longest_stall(model: Model) -> Time:
+    """Return how long a link may stall, or a node be paused, in the unit of the model's durations."""
+    timing = timing_of(model)
+    return timing.longest_stall * timing.resolution
 
 
-def with_more_patience(model: Model, time: int) -> Model:
-    return resized(model, {PATIENCE: size_overrides(model).get(PATIENCE, 0) + time})
+def with_longer_stall(model: Model, time: Time) -> Model:
+    """Lengthen a default stall by ``time``."""
+    return resized(model, {EXTRA_STALL: size_overrides(model).get(EXTRA_STALL, 0) + time})
 
 
 def first_question(model: Model) -> Model:
     """Return the model for a command that has room for one question only. Its title then shows what is covered."""
-    return with_default_stall(TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model)
+    return TimingQuestion(model, FIRST_BUDGET).model if has_unstated_budget(model) else model
 
 
 def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQuestion]:

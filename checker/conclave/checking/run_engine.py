@@ -1,13 +1,11 @@
 """The entry point to all engines: takes a request to its final verdicts. ``plan.py`` says how."""
 
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.deadline import GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.dispatch import dispatch, with_stall
+from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.plan import follow_plan
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -18,6 +16,9 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_or
 
+_OF_ONE_SCOPE = ("bounds", "certificate", "chances", "checkpoint")
+"""The options whose files and figures are about the first search of a check."""
+
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:
     """Run the engine ``name`` and return its result, at the latest by the request's deadline.
@@ -27,8 +28,6 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     _validate_options(request, name)
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
-    with suppress(GaveUp), time_limit(request.deadline):  # the first question then says that the time has ended
-        request = call_on_large_stack(partial(with_stall, request, name))
     result = call_on_large_stack(partial(follow_plan, request, name, dispatch, run_engine))
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     return replace(result, unchecked=_unchecked(request, result), warnings=warnings)
@@ -47,6 +46,10 @@ def _validate_options(request: Request, name: str) -> None:
     available = engines()
     if name not in available:
         raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
+
+    if request.wider > 1 and (fixed := [option for option in _OF_ONE_SCOPE if request.options.get(option)]):
+        remedy = "give longest_stall=, or widen the bounds in the model"
+        raise UsageError(f"--wider does not work with --{fixed[0]}: {remedy}")
 
     for option in request.options.keys() - {opt.name for opt in available[name].options}:
         supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]

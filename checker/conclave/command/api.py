@@ -77,7 +77,7 @@ def check(
     seconds, memory, threads: limits as on the command line, such as ``memory="2G"``.
     options: options of the engine, such as ``{"depth": 30}``.
     parameters: the parameters of the model. Unless it has one of that name, ``bounded=True`` is ``--bounded``: it asks
-        about the bounded model alone.
+        about the bounded model alone. Likewise, ``wider=K`` is ``--wider K``.
 
     Raise ``UsageError`` for an invalid request, ``ModelMistake`` for an invalid model, and ``KeyboardInterrupt`` after
     Ctrl-C.
@@ -100,14 +100,15 @@ def check(
             load_kernels()
 
     name, cls = _resolve_model(model)
-    is_bounded = "bounded" not in cls.declared_parameters and bool(parameters.pop("bounded", False))
+    is_bounded = bool(_take_setting(cls, parameters, "bounded", False))
+    wider = _take_setting(cls, parameters, "wider", 1)
     _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
 
     names = (properties,) if isinstance(properties, str) else tuple(properties)
     max_bytes = default_memory() if memory is None else parse_memory(memory)
     request = Request(
-        bound, name, names, max_bytes, deadline, threads=threads, options=options or {}, is_bounded=is_bounded
+        bound, name, names, max_bytes, deadline, threads, options or {}, is_bounded=is_bounded, wider=wider
     )
 
     result = with_idle_parameters(run_engine(replace(request, is_single=True), engine))
@@ -119,6 +120,11 @@ def check(
 
         notes += advise(request, result)
     return replace(result, notes=tuple(notes))
+
+
+def _take_setting(cls: type[Model], keywords: dict[str, Any], name: str, default: Any) -> Any:
+    """Remove a keyword that is about the check. If the model has a parameter of that name, it is the model's."""
+    return default if name in cls.declared_parameters else keywords.pop(name, default)
 
 
 def _notes_on_where(model: Model) -> list[str]:
@@ -272,16 +278,20 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
 
     The message includes a sequence diagram of each counterexample. A named property that does not apply to these
     parameters also fails, since the test would be vacuous, and so does the uniqueness of programs of which none ever
-    leads. Further arguments are those of ``check``.
+    leads. With ``require_proof=True``, so does a property that holds only within limits (◐). Further arguments are
+    those of ``check``.
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.command.reports.assertion import failure_text
     from conclave.semantics.interpreter.subject import Traits
 
+    requires_proof = "require_proof" in asked and _take_setting(_resolve_model(model)[1], asked, "require_proof", False)
     result = check(model, properties=properties, **asked)
     skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
     if Traits.of(result.model).machine_version is not None:
         skipped += [f"{v.property} holds, but vacuously: {v.vacuous}" for v in result.verdicts if v.is_leaderless]
+    if requires_proof:
+        skipped += [f"{name} has no proof: it holds{v.limit_qualifier}" for name, v in result.bounded.items()]
     if skipped or not result.holds:
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 

@@ -112,6 +112,7 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             "limits": [{"kind": limit.kind.value, "text": limit.text} for limit in verdict.stated_extent.limits],
             "confirmed": verdict.extent.is_confirmed,
         },
+        "bounded_by": [{"kind": cutoff.kind.value, "text": cutoff.text} for cutoff in verdict.bounded_by],
         "assumptions": [
             {"kind": one.kind.value, "subject": one.subject, "text": str(one)} for one in verdict.assumptions
         ],

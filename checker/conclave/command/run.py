@@ -3,7 +3,7 @@
 Start with ``run``. It finds and binds the model, makes a ``Request`` of the command line, and hands that to
 ``checking/run_engine.py``. Then it adds hints, simplifies the counterexamples, writes the reports, and has ``show.py``
 print the result. Engines and output formats declare their own options, which are only collected here. The exit status
-is 0 only if all that was asked holds and nothing was interrupted.
+is 0 only if all that was asked holds and nothing was interrupted; with ``--require-proof``, only without a ◐.
 """
 
 import argparse
@@ -33,8 +33,9 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.semantics.requests.request import Option, Request
+from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
@@ -64,6 +65,14 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--bounded", action="store_true", help="ask about the bounded model alone: do not look beyond its horizon"
     )
+    command.add_argument(
+        "--wider",
+        type=int,
+        default=1,
+        metavar="K",
+        help="search K times the limits of a ◐, however long that takes",
+    )
+    command.add_argument("--require-proof", action="store_true", help="fail if a property holds only within limits (◐)")
     _add_engine_options(command)
 
     command.add_argument("--plan", action="store_true", help="list the searches of the check, with states and times")
@@ -174,6 +183,7 @@ def _check(args: argparse.Namespace) -> int:
             threads=args.threads,
             options=options,
             is_bounded=args.bounded,
+            wider=args.wider,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
             is_single=True,
@@ -204,7 +214,7 @@ def _check(args: argparse.Namespace) -> int:
     if debugger is not None:
         _debug(result, debugger)
 
-    if result.holds and not result.interrupted:
+    if result.holds and not result.interrupted and not (args.require_proof and result.bounded):
         return EXIT_OK
     return EXIT_FAILED
 
@@ -311,8 +321,20 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
         from conclave.command.show import show_run
 
         show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
+        if result.bounded:
+            _remark_on_limits(args, result)
         if result.holds and args.engine != EVERY_N:
             _suggest_faults(args, result)
+
+
+def _remark_on_limits(args: argparse.Namespace, result: Run) -> None:
+    if args.require_proof:
+        print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(result.bounded)}"))
+    cutoffs = (cutoff for verdict in result.bounded.values() for cutoff in verdict.bounded_by)
+    if any(cutoff.can_be_widened for cutoff in cutoffs) and args.engine != EVERY_N:
+        reached = max(verdict.widening for verdict in result.bounded.values())
+        wider = f"--wider {FACTORS[0] * max(reached, args.wider)}"
+        print(labeled("next", f"{BOUNDED_SIGN} says nothing beyond the limits on its line; {wider} searches further"))
 
 
 def _suggest_faults(args: argparse.Namespace, result: Run) -> None:

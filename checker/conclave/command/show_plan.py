@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
 from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, STRICT, WIDENED
+from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
@@ -32,11 +33,11 @@ def _row(entry: Entry, first: Entry) -> tuple[str, ...]:
 def _variant(entry: Entry, first: Entry) -> str:
     """Name the parameters that differ from the user's, and the sizes."""
     parts = [f"{name}={value}" for name, value in entry.parameters.items() if value != first.parameters.get(name)]
-    if entry.sizes.get(WIDENED, 1) > 1:  # its other sizes follow from that
-        return ", ".join([*parts, f"bounds {entry.sizes[WIDENED]} times as wide"])
+    if entry.sizes.get(WIDENED, 1) > 1:  # its other marks follow from the question
+        return ", ".join(parts)
     for name, value in entry.sizes.items():
         if name == COUNTED:
             parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED, WIDENED)):
+        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED, WIDENED, EXTRA_STALL)):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

@@ -1,13 +1,15 @@
-"""Formats the lines of the verdicts, and the warnings. Their limits and assumptions are left to ``show_scope.py``."""
+"""Formats the lines of the verdicts, and the warnings. What they cover and assume is left to ``show_scope.py``."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection
 
 from conclave.base.numerals import plural
 from conclave.command.terminal import colorize, labeled, reworded, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import (
     MAIN_PROPERTIES,
     election_property_names,
@@ -16,7 +18,7 @@ from conclave.semantics.results.election_properties import (
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.outage import WITHOUT_TIES
-from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
 from conclave.semantics.results.weaker import describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
@@ -62,7 +64,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
     if folded:
-        lines.append(_folded_line(folded.values()))
+        lines += _folded_lines(folded.values())
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
 
     if below:
@@ -80,8 +82,8 @@ def summary_line(result: Run) -> str:
             names += result.unchecked
         if names:
             parts.append(f"{mark(outcome)} {', '.join(names)}")
-    if holding := sum(verdict.outcome is Outcome.HOLDS and not verdict.vacuous for verdict in result.verdicts):
-        parts.append(f"{mark(Outcome.HOLDS)} {plural(holding, 'check')}")
+    signs = Counter(v.sign for v in result.verdicts if v.outcome is Outcome.HOLDS and not v.vacuous)
+    parts += [f"{colorize(sign, Outcome.HOLDS)} {plural(count, 'check')}" for sign, count in sorted(signs.items())]
     return wrap_text("  ".join(parts))
 
 
@@ -98,12 +100,18 @@ def mark(outcome: Outcome) -> str:
     return colorize(outcome.sign, outcome)
 
 
-def _folded_line(folded: Collection[Verdict]) -> str:
-    vacuous = [verdict.property for verdict in folded if verdict.vacuous]
-    text = f"{VACUOUS_SIGN} vacuous: {', '.join(vacuous)}" if vacuous else ""
-    if tested := len(folded) - len(vacuous):
-        return wrap_text(f"{plural(tested, 'further check')}  {text}".rstrip(), f"  {mark(Outcome.HOLDS)} ", 4)
-    return wrap_text(text, "  ", 4)
+def _folded_lines(folded: Collection[Verdict]) -> list[str]:
+    """Return a line for each scope. The vacuous properties join that of a ✓."""
+    lines = []
+    for cutoffs, count in Counter(verdict.bounded_by for verdict in folded if not verdict.vacuous).items():
+        sign = colorize(BOUNDED_SIGN if cutoffs else Outcome.HOLDS.sign, Outcome.HOLDS)
+        scope = f", {describe_cutoffs(cutoffs)}" if cutoffs else ""
+        lines.append(f"{sign} {plural(count, 'further check')}{scope}")
+
+    if vacuous := [verdict.property for verdict in folded if verdict.vacuous]:
+        start = "" if not lines or any(verdict.bounded_by for verdict in folded) else f"{lines.pop()}  "
+        lines.append(f"{start}{VACUOUS_SIGN} vacuous: {', '.join(vacuous)}")
+    return [wrap_text(line, "  ", 4) for line in lines]
 
 
 def _proof_text(proof: Verdict, verbose: bool) -> str:
@@ -111,6 +119,8 @@ def _proof_text(proof: Verdict, verbose: bool) -> str:
     text = " with probability 1" if proof.is_almost_sure else ""
     if proof.excludes_ties:
         text += f" {WITHOUT_TIES}"
+    if proof.bounded_by:
+        text += f"{',' if text else ''} {describe_cutoffs(proof.bounded_by)}"
     if proof.reason and (verbose or not proof.is_beside_explorer):
         text += f": {reworded(proof.reason)}"
     if proof.vacuous:

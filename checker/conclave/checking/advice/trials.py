@@ -109,6 +109,8 @@ class Trial:
             memory=self.request.memory,
             threads=1,
             is_bounded=not any(verdict.beyond for verdict in self.failed),
+            wider=max(verdict.widening for verdict in self.failed),
+            widening_seconds=0,
             max_states=_MAX_STATES,
         )
         return [verdict for verdict in run_engine(request).verdicts if verdict.property in names]

@@ -21,10 +21,6 @@ GRACE_SECONDS = 1.5
 """A test of "holds" may exceed the time limit by this much, which compiling a small model and sampling it take. With
 less, an engine that spends all the time on one property loses its proofs of the others.
 """
-FEW_STATES_FOR_STALLS = 100_000
-"""Twice the stall has about five times the states, so a larger search is repeated only if something counts."""
-FEW_SITUATIONS = 150
-"""A model with so few states apart from times and messages counts as small, whatever its timers and its tick."""
 SAMPLED_RUNS = 2_000
 """These take about as long as compiling a model with three nodes, so fewer would save little."""
 _SAMPLE_MEMORY = 16 << 20
@@ -38,6 +34,7 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
         own,
         max_states=max_states,
         is_bounded=request.is_bounded,
+        widening_seconds=0,
         has_company=request.has_company,
         prefers_zones=request.prefers_zones,
         may_drop_messages=request.may_drop_messages,
@@ -49,6 +46,11 @@ def as_search(request: Request) -> Request:
     if remaining == 0:
         return request
     return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
+
+
+def budget_for_widening(request: Request) -> Deadline:
+    remaining = request.deadline.remaining
+    return Deadline(request.widening_seconds if remaining is None else min(request.widening_seconds, remaining))
 
 
 def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:

@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 
+from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
@@ -51,6 +52,18 @@ def asking(question: str) -> Iterator[None]:
         yield
     finally:
         _QUESTION.reset(token)
+
+
+@contextmanager
+def asking_all(question: str) -> Iterator[None]:
+    """Like ``asking``, for a whole check, whose questions have names of their own."""
+    log = _LOG.get([])
+    earlier = len(log)
+    try:
+        yield
+    finally:
+        for entry in log[earlier:]:
+            entry.question = question
 
 
 def new_entry(engine: str, model: Model) -> Entry:
@@ -103,5 +116,5 @@ def _summary(result: Run) -> str:
     for verdict in result.verdicts:
         if verdict.overflow is not None:
             return f"{verdict.overflow.size.name} is too small"
-    counts = Counter(verdict.sign for verdict in result.verdicts)
+    counts = Counter(verdict.sign for verdict in with_cutoffs(result).verdicts)
     return ", ".join(f"{count} {sign}" for sign, count in counts.items())

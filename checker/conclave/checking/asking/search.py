@@ -28,8 +28,6 @@ class Check:
     """The verdicts so far."""
     early_timeouts: dict[str, int] = field(default_factory=dict)
     """How many a property has been checked with, if that is more than the model has."""
-    widest: Run | None = None
-    """The last complete search with a wider horizon."""
 
     @property
     def proofs(self) -> list[Verdict]:

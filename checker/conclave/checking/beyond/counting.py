@@ -17,7 +17,6 @@ from conclave.checking.decision import decide
 from conclave.checking.evidence import (
     Answer,
     Carries,
-    Doubt,
     Evidence,
     Guarded,
     LookedBeyond,
@@ -40,12 +39,10 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import early_timeouts_suffix
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.random_loops import chooses_at_random
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
@@ -58,8 +55,6 @@ _SHARE = 0.2
 """The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
 _FACTOR_IF_UNKNOWN = 10
 """Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
-_OF_ENDLESS_RUNS = {Safeguard.NO_PROGRESS, Safeguard.NO_FAIR_RUN, Safeguard.FLAPPING}
-"""Their doubts say what a loop of the copy would. Any other doubt is weaker, and gives way to that loop."""
 
 
 @dataclass(frozen=True)
@@ -164,11 +159,11 @@ class CountedCopy:
 
 
 def counted_copy(request: Request, bounded: Run, names: Collection[str]) -> CountedCopy | None:
-    """Return the counted copy, if there is one and it may decide a temporal property or let time go on."""
+    """Return the counted copy, if there is one and it may decide a temporal property."""
     temporal = [p.name for p, f in request.selection.temporal if p.name in _unknown(bounded, names) or not is_ctl(f)]
     # In the copy, a step that only counts changes nothing, so no timeout would wait for it.
     temporal = [name for name in temporal if name in names and name != NO_STARVED_TIMEOUT.name]
-    if not temporal and not any(verdict.outrun for verdict in bounded.verdicts):
+    if not temporal:
         return None
     return copy_of(bounded, names, temporal)
 
@@ -247,7 +242,7 @@ def _without_needless_faults(request: Request, run: Run) -> Run:
 
 def counted_evidence(result: Run, names: Collection[str], counted: Counted) -> Iterator[Evidence]:
     """Yield what the counted copy adds to ``result``, which has the findings of the walks."""
-    evidence = [item for verdict in result.verdicts for item in _evidence_on(verdict, result.model, counted)]
+    evidence = [item for verdict in result.verdicts for item in _evidence_on(verdict, counted)]
     yield from evidence
 
     unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
@@ -261,30 +256,11 @@ def counted_evidence(result: Run, names: Collection[str], counted: Counted) -> I
     yield LookedBeyond(names, counted.holding, () if timing else proved)
 
 
-def _evidence_on(verdict: Verdict, model: Model, counted: Counted) -> Iterator[Evidence]:
+def _evidence_on(verdict: Verdict, counted: Counted) -> Iterator[Evidence]:
     name = verdict.property
-    refutation = counted.counterexamples.get(name)
-    has_loop = counted.is_exact and refutation is not None and refutation.loop_start is not None
-    is_weakly_doubted = bool(verdict.safeguards - _OF_ENDLESS_RUNS) and not verdict.beyond
     holding = counted.holding.get(name)
-    or_bounded = "or use --bounded to check the bounded model alone"
-
-    if holding is None and _has_cut_chances(verdict, model):
-        problem = "loops with random choices beyond the bound are not decided"
-        remedy = f"count rounds with a Counter and without within(...), {or_bounded}"
-        yield Doubt([name], Stop(Cause.HORIZON, f"{problem}; {remedy}"))
-    elif has_loop and (verdict.outcome is Outcome.HOLDS or is_weakly_doubted):  # although no walk has confirmed it
-        problem = f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter"
-        remedy = f"declare that Counter to see the loop, {or_bounded}"
-        yield Doubt([name], Stop(Cause.HORIZON, f"{problem}; {remedy}", Safeguard.COUNTED_LOOP))
-    elif verdict.cause is Cause.HORIZON and counted.safeguards.get(name):
+    if verdict.cause is Cause.HORIZON and counted.safeguards.get(name):
         yield Guarded(name, counted.safeguards[name])
     elif holding is not None and verdict.outcome is Outcome.UNKNOWN and not verdict.beyond:
         in_own_terms = replace(holding, extent=verdict.extent, scope=verdict.scope)
         yield Answer(holding if verdict.cause is Cause.UNBOUNDED else in_own_terms, Carries.PROOFS)
-
-
-def _has_cut_chances(verdict: Verdict, model: Model) -> bool:
-    """A bound on the rounds ends every series of ties, and every trap. Walks cannot tell one from the other."""
-    is_cut = any(limit.kind is LimitKind.WITHIN for limit in verdict.limits)
-    return verdict.is_almost_sure and verdict.is_proof and is_cut and any(map(chooses_at_random, model.rules))

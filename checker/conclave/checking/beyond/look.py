@@ -26,16 +26,14 @@ from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.sample import RANDOM_RUNS, Sample, WalkReport, walks_key
-from conclave.checking.beyond.wider_bounds import is_spurious, numbers_of_bounds
+from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
     Answer,
     Carries,
-    Doubt,
     Evidence,
 )
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift, passes_bound
-from conclave.checking.lifted.named_numbers import Named, raised
 from conclave.checking.lifted.schedules import Scheduler
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.engines.counterexamples.confirm import counts_steps
@@ -47,8 +45,7 @@ from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state, has_within
@@ -68,8 +65,6 @@ _REPORT_WORK = 10_000
 """For each way of shortening a counterexample. With fewer, it keeps needless steps."""
 _RESERVE = 0.5
 """The share of the remaining steps that one attempt at a loop leaves. With 0, one hard proof starves the others."""
-_MIN_WIDENING = 8
-"""After spurious runs, the bounds are doubled, but raised by this at least."""
 
 _MAX_WALKS = 400
 """Since the last walk that came closer to a bound. This ends a tiny model, whose known steps cost almost no work. If it
@@ -116,29 +111,11 @@ def look_beyond(result: Run, sample: Sample, counted: Counted, background: Backg
     for verdict in result.verdicts:
         if verdict.cause is Cause.HORIZON and verdict.trace is not None:
             search.continue_run(verdict.property, verdict.trace)
-    answers = [Answer(search.revise(verdict), Carries.RUNS | Carries.DOUBTS) for verdict in result.verdicts]
-    yield from answers
+    for verdict in result.verdicts:
+        # A run that may be spurious can explain an unknown, but takes no proof away.
+        carries = Carries.RUNS | Carries.DOUBTS if verdict.outcome is Outcome.UNKNOWN else Carries.RUNS
+        yield Answer(search.revise(verdict), carries)
     yield from search.notes
-    yield from _hidden_violations(decide(result, answers), search, sample)
-
-
-def _hidden_violations(result: Run, search: "_Search", sample: Sample) -> Iterator[Doubt]:
-    """A spurious violation hides the later ones of its run, so walk again with bounds that put it off."""
-    model = result.model
-    names = [v.property for v in result.verdicts if v.outcome is Outcome.HOLDS and search.relied_on(v.property)]
-    numbers = set[Named]().union(*map(search.relied_on, names))
-    amount = max([_MIN_WIDENING, *(number.value for number in numbers)])
-    sample = sample._replace(names=tuple(names), ranges=search.ranges)
-    with raised(model, numbers, amount) as wider:
-        if wider is model:
-            return
-        try:
-            refuted = _searched(wider, sample, Counted(), Background()).refuted
-        except _Obstacle:
-            return
-    values = " ".join(sorted({f"{one.name}={wider.parameters.get(one.name, one.value + amount)}" for one in numbers}))
-    reason = f"no violation up to the horizon, but a run with wider bounds may violate it; check it with {values}"
-    yield Doubt(refuted, Stop(Cause.HORIZON, reason, Safeguard.HIDDEN_VIOLATION))
 
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
@@ -151,7 +128,7 @@ def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
     """Take the walks in the interpreter. Return None if they meet a counterexample or an obstacle."""
     with suppress(_Obstacle):
         search = _walked(model, sample, Counted())
-        if not search.refuted and not search.has_met_spurious:
+        if not search.refuted:
             return WalkReport(search.is_out_of_work, search.ranges)
     return None
 
@@ -284,15 +261,6 @@ class _Search:
         """The properties for which a counterexample was found."""
         searches: list[tuple[str, ViolationSearch | LoopSearch]] = [*self._safety.items(), *self._liveness.items()]
         return {name for name, search in searches if search.found is not None}
-
-    @property
-    def has_met_spurious(self) -> bool:
-        return any(search.spurious for search in self._safety.values())
-
-    def relied_on(self, name: str) -> set[Named]:
-        """Return the numbers that may put off the spurious finite counterexamples to a property, if it has any."""
-        search = self._safety.get(name)
-        return numbers_of_bounds(self._stepper.model, search.spurious[0]) if search and search.spurious else set()
 
     @property
     def is_out_of_work(self) -> bool:

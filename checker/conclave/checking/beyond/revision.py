@@ -1,4 +1,4 @@
-"""Decides which verdicts of an engine are tested beyond the horizon, and what follows if that fails or has no time."""
+"""Decides which verdicts of an engine are tested beyond the horizon."""
 
 from __future__ import annotations
 
@@ -7,27 +7,25 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.checking.asking.background import Background, Job
-from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
 from conclave.checking.asking.search import Check
-from conclave.checking.asking.unknown import memory_note, remedy_for
+from conclave.checking.asking.unknown import memory_note
 from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
     CutShort,
-    Doubt,
     Evidence,
-    LookedBeyond,
 )
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
@@ -46,8 +44,9 @@ def revise_beyond_horizon(
 
 
 def _may_look_beyond(request: Request) -> bool:
-    """Only a model with rules of its own can be lifted."""
-    return not request.is_bounded and Traits.of(request.model).has_editable_rules
+    """Only a model with rules of its own can be lifted. A widened one is itself a look beyond."""
+    model = request.model
+    return not request.is_bounded and Traits.of(model).has_editable_rules and not is_widened(model)
 
 
 def start_first_walks(check: Check) -> None:
@@ -127,25 +126,14 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
 
         is_covered = {*unproved} <= {*counted.holding, *counted.counterexamples}
         sample = _sample(request, result, unproved, counted, is_brief or is_covered)
-        is_interrupted = result.interrupted or counted.is_interrupted
-        limit = Deadline(GRACE_SECONDS) if is_interrupted else with_grace(request.deadline)
         try:
-            with interruptible(limit):
-                walked += look_beyond(result, sample, counted, background)
+            with interruptible(request.deadline):
+                if not result.interrupted and not counted.is_interrupted:
+                    walked += look_beyond(result, sample, counted, background)
         except GaveUp as problem:
-            yield from (
-                LookedBeyond(names, {}),
-                _untested(result, names, problem.cause),
-                CutShort(limit.is_interrupted),
-            )
-            return
+            yield CutShort(problem.cause is Cause.INTERRUPT and request.deadline.remaining != 0)
     yield from walked
     yield from counted_evidence(decide(result, walked), names, counted)
-
-
-def _untested(result: Run, names: Collection[str], cause: Cause) -> Doubt:
-    reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(cause)}"
-    return Doubt([v.property for v in result.verdicts if v.property in names and v.is_proof], Stop(cause, reason))
 
 
 def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:

@@ -1,20 +1,32 @@
-"""Makes copies of a model whose horizon is several times as far away, and which still have finitely many states."""
+"""Makes copies of a model whose horizon is several times as far away, and which still have finitely many states.
+
+A spread is simply multiplied. A ``within`` is any condition, so the copy ignores it, and has a limit of its own: the
+spread of counters that replace the bounded numbers, or else a *ceiling* on each of these numbers.
+"""
 
 from collections.abc import Iterator
 from contextlib import suppress
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.counting import copy_of
+from conclave.checking.beyond.stored_numbers import stored_numbers
+from conclave.checking.lifted.choices import chooses_numbers
 from conclave.checking.lifted.lifting import extensible_ranges, lift
 from conclave.checking.lifted.number_flow import bounded_slots, bounds_only_counters, largest_bound
-from conclave.checking.timing.own_steps import entry_type
-from conclave.checking.timing.variety import leaves_of
-from conclave.language.data.lifted_bounds import WIDENED, ceiling_name, is_widened, widening_of
+from conclave.language.data.lifted_bounds import (
+    WIDENED,
+    ceiling_name,
+    ceilings_of,
+    is_counted,
+    is_lifted,
+    is_widened,
+    widening_of,
+)
 from conclave.language.data.sizes import INITIAL_SIZE, resized
-from conclave.language.data.types import IntType
 from conclave.language.model import Model
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Run
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 def widened_copies(found: Run, factor: int) -> Iterator[Model]:
@@ -22,6 +34,19 @@ def widened_copies(found: Run, factor: int) -> Iterator[Model]:
     for model in _with_movable_bounds(found):
         with suppress(ModelMistake):  # its messages may have no room
             yield resized(model, {WIDENED: factor * widening_of(model)})
+
+
+def describe_ceilings(copy: Model) -> str:
+    """Return text such as "term 12"."""
+    slots = {(number.variable, number.leaf): number.slot for number in stored_numbers(copy)}
+    return join_with_and(dict.fromkeys(f"{slots[place]} {ceiling}" for place, ceiling in ceilings_of(copy).items()))
+
+
+def rules_with_narrow_choices(copy: Model) -> list[str]:
+    """Return the rules that choose numbers, if a copy ignores ``within``. Their ranges may end where that bound did."""
+    if is_counted(copy) or not (is_lifted(copy) or ceilings_of(copy)):  # no rule chooses the value of a counter
+        return []
+    return [*dict.fromkeys(rule.method for rule in copy.rules if chooses_numbers(copy, rule))]
 
 
 def _with_movable_bounds(found: Run) -> Iterator[Model]:
@@ -40,20 +65,16 @@ def _with_movable_bounds(found: Run) -> Iterator[Model]:
 
 
 def _with_ceilings(model: Model, bound: int | None) -> Model:
-    """Without a number to put a ceiling on, the copy has no bounds, and its search ends at a limit on states."""
+    """Without a number to put a ceiling on, the copy has no bounds, and its states need not end."""
     slots = bounded_slots(model)
-    numbers = {leaf: leaf.type for leaf in leaves_of(model) if leaf.slot in slots and isinstance(leaf.type, IntType)}
-    grows_as_needed = bool(numbers) and all(typ.is_open for typ in numbers.values())
+    numbers = [number for number in stored_numbers(model) if number.slot in slots]
+    grows_as_needed = bool(numbers) and all(number.type.is_open for number in numbers)
     if not grows_as_needed and (lifted := lift(model, {})) is not None:
-        own = {
-            leaf.type.size_name for leaf in leaves_of(lifted) if leaf.slot in slots and isinstance(leaf.type, IntType)
-        }
+        own = {number.type.size_name for number in stored_numbers(lifted) if number.slot in slots}
         ranges = {name: size for name, size in extensible_ranges(lifted).items() if name in own or not numbers}
         model = lift(model, ranges) or lifted
 
-    ceilings: dict[str, int] = {}
-    for leaf, typ in numbers.items():
-        width = entry_type(model, leaf.variable).width
-        places = range(leaf.place, model.variables[leaf.variable].width, width)
-        ceilings |= {ceiling_name(leaf.variable, place): bound or typ.most for place in places}
-    return resized(model, ceilings)
+    # A longer range may be the key of a map, whose leaves then move.
+    highest = {number.slot: bound or number.type.most for number in numbers}
+    limited = (number for number in stored_numbers(model) if number.slot in highest)
+    return resized(model, {ceiling_name(number.variable, number.leaf): highest[number.slot] for number in limited})

@@ -12,7 +12,7 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.asking.follow_up import as_search, follow_up, with_sizes_of
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
-from conclave.checking.asking.unknown import memory_note, ran_out_of_memory, remedy_for
+from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.beyond.sample import Sample
 from conclave.checking.decision import carries_over, has_run
@@ -25,7 +25,7 @@ from conclave.checking.evidence import (
     if_cut_short,
 )
 from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
-from conclave.checking.timing.assumptions import notes_on_first_budget
+from conclave.checking.timing.assumptions import notes_on_first_budget, rests_on_timing
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -122,6 +122,7 @@ class _Search:
         self._open = [v.property for v in self._first.verdicts if _needs_search(self._request, self._first, v)]
         self._obstacle = _TOO_LARGE
         """The note on why the open properties were only sampled."""
+        self._refuted: set[str] = set()
         self._covered = check.early_timeouts
         self._covered.update(dict.fromkeys(self._open, FIRST_BUDGET))
 
@@ -135,10 +136,13 @@ class _Search:
             searches[question.budget] = search(self._explore, self._request_for(question, limited, self._open))
             yield from self._take(question, searches[question.budget])
 
+        if not any(found.interrupted for found in searches.values()):
+            yield from self._as_demanded()
+
         if complete := [budget for budget, found in searches.items() if found.is_complete]:
             yield Unreached(searches[UNLIMITED if UNLIMITED in complete else max(complete)].unreached)
         if any(found.interrupted for found in searches.values()):
-            yield self._untried(Cause.INTERRUPT)
+            yield self._unreached_witnesses()
         else:
             yield from self._sample(unlimited)
         if any(ran_out_of_memory(found) for found in searches.values() if found is not self._first):
@@ -151,20 +155,35 @@ class _Search:
             return
         found = sample(self._check.ask, self._request_for(question, self._request, [*self._open, *undecided]))
         yield from self._take(question, found)
-        if cause := obstacle_of(found):
-            yield self._untried(cause)
-            return
-
-        for name in _witnesses(self._request).intersection(self._open):
-            runs = f"no run with at most {plural(self._covered[name], 'early timeout')}"
-            reason = f"{runs} reaches such a state, but one with more may; give early_timeouts="
-            yield Doubt([name], Stop(Cause.INCONCLUSIVE, reason))
-        if self._open and self._obstacle:
+        yield self._unreached_witnesses()
+        if self._open and self._obstacle and not obstacle_of(found):
             yield self._obstacle
 
-    def _untried(self, cause: Cause) -> Doubt:
-        reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(cause)}"
-        return Doubt(self._open, Stop(cause, f"{reason}, or write early_timeouts=1"))
+    def _unreached_witnesses(self) -> Doubt:
+        """That no run reaches a state is a violation, which has no bounded form."""
+        names = _witnesses(self._request).intersection(self._open)
+        covered = min((self._covered[name] for name in names), default=FIRST_BUDGET)
+        runs = f"no run with at most {plural(covered, 'early timeout')}"
+        reason = f"{runs} reaches such a state, but one with more may; give early_timeouts="
+        return Doubt(names, Stop(Cause.INCONCLUSIVE, reason))
+
+    def _as_demanded(self) -> Iterator[Evidence]:
+        """With ``--wider K``, each proof has to cover K early timeouts, however many states that takes."""
+        request = self._request
+        least = max(request.wider, request.least_early_timeouts)
+        proofs = [proof.property for proof in self._check.proofs if rests_on_timing(proof)]
+        covered = {name: self._covered.get(name, FIRST_BUDGET) for name in proofs if name not in self._refuted}
+        names = [name for name, budget in covered.items() if budget != UNLIMITED and budget < least]
+        if not names:
+            return
+
+        self._open = [*dict.fromkeys([*self._open, *names])]
+        question = TimingQuestion(request.model, least)
+        found = search(self._explore, replace(self._request_for(question, request, names), max_states=None))
+        yield from self._take(question, found)
+        for verdict in (found.verdict(name) for name in names if self._covered.get(name) != least):
+            reason = f"no answer with {plural(least, 'early timeout')}: {verdict.reason}"
+            yield Doubt([verdict.property], Stop(verdict.cause or Cause.INCONCLUSIVE, reason))
 
     def _worthwhile(
         self, unlimited: TimingQuestion, three: TimingQuestion, two: TimingQuestion
@@ -191,7 +210,6 @@ class _Search:
         return replace(request, on_progress=limits.on_progress, budget=limits.budget)
 
     def _explore(self, request: Request, _: str) -> Run:
-        # A proof counts only after the look beyond its horizon, so no partial result may stand in for it.
         found = self._check.background.search(replace(request, on_partial_result=None), self._check.ask)
         if not found.is_unbounded:
             self._sized = found.model
@@ -212,6 +230,8 @@ class _Search:
 
             yield answer
             self._covered[name] = question.budget
+            if has_run(verdict):
+                self._refuted.add(name)
             if verdict.outcome is Outcome.MODEL_ERROR:
                 self._obstacle = ""
             if name in self._open and (has_run(verdict) or question.budget == UNLIMITED):

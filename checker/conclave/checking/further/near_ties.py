@@ -16,19 +16,20 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
-from conclave.checking.decision import decide
-from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, if_cut_short
+from conclave.checking.beyond.widening import widened_copies
+from conclave.checking.decision import has_run
+from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
-from conclave.checking.further.wider_horizons import beyond_within, repeat_without_bounds
 from conclave.checking.questions import uses_zones
-from conclave.language.data.lifted_bounds import COUNTED, is_widened
+from conclave.checking.saved.replaying import replay_of_copy
+from conclave.language.data.lifted_bounds import is_counted
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -53,7 +54,7 @@ def near_ties(check: Check) -> Iterator[Evidence]:
     elif not names:
         return
     elif not _is_worthwhile(result):
-        yield _wider_ties(model)
+        yield SkippedNearTies(names)
         return
 
     found = _search_finer(check, names, prefers_zones=True)
@@ -71,17 +72,16 @@ def near_ties(check: Check) -> Iterator[Evidence]:
         reason = "no violation in whole ticks, but an outage may last longer if timers miss a tie by less than a tick"
         yield Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, reason, Safeguard.TIED_OUTAGES))
 
-    yield from _evidence_from(check, found, names)
-    names = _undecided(found, names)
+    answers = [*_answers(check, found, names)]
+    names = _undecided(names, answers)
     if names and _allows_zones(check, model, names):
-        found = _search_finer(check, names, prefers_zones=False)
-        yield from _evidence_from(check, found, names)
-    if _undecided(found, names):
-        yield _wider_ties(model)
+        answers += _answers(check, _search_finer(check, names, prefers_zones=False), names)
+    yield from answers
+    yield SkippedNearTies(_undecided(names, answers))
 
 
-def _undecided(found: Run | None, names: list[str]) -> list[str]:
-    decided = () if found is None else [v.property for v in found.verdicts if _is_answer(found, v)]
+def _undecided(names: list[str], evidence: list[Evidence]) -> list[str]:
+    decided = {one.verdict.property for one in evidence if isinstance(one, Answer)}
     return [name for name in names if name not in decided]
 
 
@@ -94,39 +94,23 @@ def _has_zones(found: Run) -> bool:
     return found.figures is not None and found.figures.has_zones
 
 
-def _evidence_from(check: Check, found: Run | None, names: list[str]) -> Iterator[Evidence]:
+def _answers(check: Check, found: Run | None, names: list[str]) -> Iterator[Evidence]:
+    """Yield an answer for each property that the finer search has decided."""
     if found is None:
         return
-    verdicts = [*map(found.verdict, names)]
     yield from if_cut_short(found)
-    yield from (_doubt(verdict, found) for verdict in verdicts if verdict.lacked_resources or found.interrupted)
-    verdicts = [verdict for verdict in verdicts if _is_answer(found, verdict)]
-    if COUNTED not in size_overrides(found.model) and not is_widened(found.model):
-        yield from (Answer(verdict, Carries.RUNS | Carries.DOUBTS) for verdict in verdicts)
-        return
-
-    if doubts := [_doubt(verdict, found) for verdict in verdicts if verdict.trace is not None]:
-        yield from doubts
-        finer = _with_tick(check.result.model, timing_of(found.model).resolution)
-        doubted = replace(decide(check.result, doubts), model=finer)
-        repeated = repeat_without_bounds(doubted, verdicts, check.request.deadline)
-        yield from repeated
-        # That reports only the runs that pass a bound.
-        if within := found.violated.keys() - decide(doubted, repeated).violated.keys() - {NO_STARVED_TIMEOUT.name}:
-            bounded = _explore(check, finer, sorted(within), _has_zones(found))
-            yield from (Answer(verdict, Carries.RUNS) for verdict in bounded.verdicts)
+    for verdict in map(found.verdict, names):
+        if not _is_answer(found, verdict):
+            continue
+        if verdict.is_proof or not _is_copy(check, found):
+            yield Answer(verdict, Carries.RUNS | Carries.DOUBTS)
+        elif has_run(verdict) and (replayed := replay_of_copy(check.result, found, verdict)) is not None:
+            yield Answer(replayed, Carries.RUNS)
 
 
-def _doubt(verdict: Verdict, found: Run) -> Doubt:
-    tick = timing_of(found.model).resolution
-    reason = f"no violation in whole ticks, but with resolution={tick}"
-    reason += f": {verdict.reason}" if verdict.outcome is Outcome.UNKNOWN else " it fails, perhaps beyond a bound"
-    return Doubt([verdict.property], Stop(verdict.cause or Cause.HORIZON, reason, Safeguard.TIED_OUTAGES))
-
-
-def _wider_ties(model: Model) -> DetailNote:
-    tick = timing_of(model).resolution
-    return DetailNote(f"timers that miss a tie by less than {tick} count as tied, since chance ends that, too")
+def _is_copy(check: Check, found: Run) -> bool:
+    """Return whether a search has counters in place of the bounded numbers."""
+    return is_counted(found.model) and not is_counted(check.result.model)
 
 
 def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
@@ -162,12 +146,22 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
-    for model in chain(beyond_within(check), [check.result.model]):
+    for model in chain(_counted_copies(check), [check.result.model]):
         with suppress(ModelMistake, UsageError):  # the copy may be refused, and a Timer allows no finer tick
             has_zones = prefers_zones and _allows_zones(check, model, names)
             tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
             return _explore(check, _with_tick(model, tick), names, has_zones)
     return None
+
+
+def _counted_copies(check: Check) -> Iterator[Model]:
+    """A ``within`` ends split votes early, and counters do not."""
+    result = check.result
+    has_bound = any(limit.kind is LimitKind.WITHIN for verdict in result.verdicts for limit in verdict.limits)
+    if result.counted is not None and result.counted.is_complete:
+        yield result.counted.model
+    elif has_bound and not check.request.is_bounded:
+        yield from filter(is_counted, widened_copies(result, 1))
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:

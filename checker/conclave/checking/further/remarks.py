@@ -7,7 +7,7 @@ from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
-from conclave.checking.timing.urgency import assumed_urgency
+from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
 from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
 from conclave.checking.verdicts.credits import credits_of
 from conclave.language.model import Model
@@ -52,7 +52,7 @@ def _timing_by_hand(check: Check) -> Iterator[Assumed]:
     model = check.result.model
     temporal = {prop.name for prop, _ in check.request.selection.temporal}
     for proof in check.proofs:
-        assumptions = [*assumed_urgency(model)]
+        assumptions = [*assumed_delays(model, proof), *assumed_urgency(model)]
         if proof.property in temporal:
             assumptions += assumed_expiries(model)
         if any(one.kind is AssumptionKind.EARLY_TIMEOUTS for one in proof.assumptions):

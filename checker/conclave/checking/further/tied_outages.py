@@ -5,14 +5,11 @@ the time without a leader is bounded with ties, the limit is about that time, wh
 """
 
 from collections.abc import Iterator
-from contextlib import suppress
 
 from conclave.base.deadline import Cause
-from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Carries, Doubt, Evidence, Variant, if_cut_short
-from conclave.checking.further.wider_horizons import beyond_within
 from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
@@ -52,31 +49,6 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])
-        if not figure.is_exact:
-            yield from _beyond_horizon(check)
-
-
-def _beyond_horizon(check: Check) -> Iterator[Evidence]:
-    """Ties that go on up to a bound may end after it, as when the fifth round has a rule that breaks them."""
-    found = _wider_search(check)
-    if found is None:
-        return
-    yield from if_cut_short(found)
-    figure = next((verdict.failover for verdict in found.verdicts if verdict.failover is not None), None)
-    if figure is None:
-        cause = next((verdict.cause for verdict in found.verdicts if verdict.lacked_resources), None)
-        yield _doubt("they may end beyond the horizon; widen the bound, or accept it with --bounded", cause)
-    elif figure.time is None or figure.time > exact(found.model.parameters[LEADER_WITHIN]):
-        yield _doubt(f"beyond the horizon, the time is {figure}; widen the bound to see that run", Cause.HORIZON)
-
-
-def _wider_search(check: Check) -> Run | None:
-    if check.widest is not None:
-        return check.widest
-    for model in beyond_within(check):
-        with suppress(ModelMistake):
-            return check.explore(model, [NO_STARVED_TIMEOUT.name])
-    return None
 
 
 def known_figure(result: Run) -> Failover | None:

@@ -13,17 +13,17 @@ from functools import partial
 from random import Random
 
 from conclave.base.deadline import Cause
-from conclave.base.errors import ModelFault
+from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
-from conclave.checking.questions import further_questions, has_default_stall, with_default_stall, with_more_patience
+from conclave.checking.questions import further_questions, has_default_stall, with_longer_stall
 from conclave.checking.saved.following import Followed, follow
 from conclave.checking.saved.judging import NoViolation, Undecided, judge
-from conclave.checking.saved.saved_run import SavedRun, has_counterexample
+from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.checking.saved.times import saved_ticks, with_common_tick
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
@@ -35,8 +35,8 @@ from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.limits import Limit, LimitKind
-from conclave.semantics.results.verdict import Stop, Verdict
+from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
+from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.absolute_counters import absolute_model, normalized_steps
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.replayer import Replayer
@@ -62,17 +62,25 @@ class Replayed:
 def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
     """Raise ``UsageError`` if the model does not have the property."""
     model, saved = with_common_tick(model, saved)
-    model = with_default_stall(model)
     first = call_on_large_stack(lambda: _replay(model, saved, is_bounded))
     if first.verdict is None and first.followed.obstacle and has_default_stall(model):
         ticks = sum(saved_ticks(model, step) for step in saved.steps)
-        patient = with_more_patience(model, ticks * timing_of(model).resolution)
-        if (second := call_on_large_stack(lambda: _replay(patient, saved, is_bounded))).verdict is not None:
+        slower = with_longer_stall(model, ticks * timing_of(model).resolution)
+        if (second := call_on_large_stack(lambda: _replay(slower, saved, is_bounded))).verdict is not None:
             return second
     further = further_questions(model, is_bounded)
     if first.verdict is not None or not first.followed.obstacle or not further:
         return first
     return call_on_large_stack(lambda: _replay(further[0].model, saved, is_bounded))
+
+
+def replay_of_copy(result: Run, found: Run, verdict: Verdict) -> Verdict | None:
+    """Repeat a violation that was ``found`` with other bounds in the model of ``result``. Return None if that fails."""
+    horizon = describe_bounds(dict.fromkeys(limit for known in result.verdicts for limit in known.limits))
+    replayed = replay_saved(result.model, save(found, replace(verdict, beyond=horizon))).verdict
+    if replayed is None:
+        return None
+    return replace(replayed, engine=verdict.engine, scope=verdict.scope, extent=verdict.extent)
 
 
 def _replay(model: Model, saved: SavedRun, is_bounded: bool) -> Replayed:
@@ -106,8 +114,17 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
             return result
         if overflow.needed == INFINITE_SIZE:
             break
-        model = ignoring_dead_counters(resized(model, {overflow.size.name: overflow.needed}), dead)
+        model = ignoring_dead_counters(_with_room(model, overflow), dead)
     return Replayed(followed, reason="the run needs more room than Conclave can give it", is_unknown=True)
+
+
+def _with_room(model: Model, overflow: Overflow) -> Model:
+    """A long stall fills its link by one message after the other, so leave room for more."""
+    name = overflow.size.name
+    if name in timing_of(model).links:
+        with suppress(ModelMistake):
+            return resized(model, {name: 2 * overflow.needed})
+    return resized(model, {name: overflow.needed})
 
 
 def _open_overflow(followed: Followed) -> Overflow | None:

@@ -10,9 +10,10 @@ from typing import Any, NamedTuple
 from conclave.base.errors import UsageError
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
-from conclave.language.model import Model
+from conclave.language.model import Model, Rule
 from conclave.language.parameter_text import parse_parameters, shown_parameters
 from conclave.language.rules import Pace
+from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
@@ -20,7 +21,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replayer import Replayer
-from conclave.semantics.traces.trace import TraceStep
 
 _FORMAT = "conclave run 1"
 TIME = "time"
@@ -89,7 +89,7 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
         setup=Replayer.of(model).replay_setup(),
         initial=initial,
         loop_start=trace.loop_start,
-        steps=[_saved_step(model, step) for step in trace],
+        steps=[saved_step(model, step.rule, step.step) for step in trace],
     )
 
 
@@ -100,15 +100,15 @@ def value_text(typ: Type, value: Plain) -> Any:
     return typ.show(value)
 
 
-def _saved_step(model: Model, step: TraceStep) -> SavedStep:
+def saved_step(model: Model, rule: Rule, step: Step) -> SavedStep:
     arguments: dict[str, str | int] = {}
-    for argument in () if is_wait(step.step) else step.step.arguments:
-        is_count = step.rule.timing is Pace.TICK and isinstance(argument.type, NumberedType)
+    for argument in () if is_wait(step) else step.arguments:
+        is_count = rule.timing is Pace.TICK and isinstance(argument.type, NumberedType)
         is_number = is_count or not argument.is_shown
         arguments[argument.name] = int(argument.value) if is_number else argument.type.show(argument.value)
-    if step.rule.timing is Pace.TICK and has_waits(model):
-        arguments[TIME] = str(ticks_of(step.step) * timing_of(model).resolution)
-    return SavedStep(step.step.rule, arguments)
+    if rule.timing is Pace.TICK and has_waits(model):
+        arguments[TIME] = str(ticks_of(step) * timing_of(model).resolution)
+    return SavedStep(step.rule, arguments)
 
 
 def read_saved_run(path: Path) -> SavedRun:

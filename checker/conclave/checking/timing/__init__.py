@@ -4,8 +4,4 @@ Start with ``assumptions.py``, which says on which timing a verdict rests. ``wit
 assumes of timeouts that lack ``after=``, and ``unordered.py`` what a ✗ owes to them. ``urgency.py`` names the steps
 with ``prompt=True``, and ``races.py`` says what timers add to a ✗. For that, ``sums.py`` writes the time of a step
 as a sum of waits, ``lost_races.py`` compares two such sums, and ``outage_sums.py`` explains a failover.
-
-``patience.py`` finds how long a stall has to last, and ``situations.py`` tests that on the states of a search.
-``outrun_timers.py`` finds the bounds that stop time, and ``variety.py`` tells whether a wider one adds behavior.
-``memories.py`` names the cells in which a process may count.
 """

@@ -9,6 +9,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.scope_text import belongs_to_environment
+from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_or
 
 
@@ -16,16 +17,24 @@ def has_clock(model: Model) -> bool:
     return any(rule.timing is Pace.TICK and rule.is_fair for rule in model.rules)
 
 
-def waits_in_rules(model: Model) -> bool:
-    """Return whether the author has written a model with timers or timeouts of any kind."""
-    return Traits.of(model).has_editable_rules and (has_clock(model) or timing_of(model).has_timeouts)
-
-
 def prompt_rules(model: Model) -> list[Rule]:
     """Return the rules of the algorithm with ``prompt=True``, if there is time for them to hold up."""
     if not has_clock(model) or not Traits.of(model).has_editable_rules:
         return []
     return [rule for rule in model.rules if rule.timing is Pace.PROMPT and not belongs_to_environment(rule)]
+
+
+def assumed_delays(model: Model, proof: Verdict) -> Iterator[Assumption]:
+    """A bound on the messages of a link stops time until one of them arrives, if it cuts off an urgent step."""
+    bounds = [limit for limit in proof.limits if limit.is_horizon and limit.is_on_link]
+    urgent = filter(timing_of(model).is_urgent, model.rules) if has_clock(model) else ()
+    cut = (rule.method for rule in urgent if any(not bound.cuts or rule.name in bound.cuts for bound in bounds))
+    names = [*dict.fromkeys(cut)]
+
+    condition = "no message later than the bound on its link allows"
+    problem = f"time stops if a bound on a link cuts off {join_with_or(names)}, which limits how late a message can be"
+    text = f"{problem}; raise the bound until the link holds all that is sent during the longest timer"
+    return (Assumption(AssumptionKind.SHORT_DELAYS, name, text=text, condition=condition) for name in names)
 
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:

@@ -21,6 +21,7 @@ from conclave.language.rules import RuleKind
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
 from conclave.semantics.results.verdict import (
@@ -104,9 +105,8 @@ def exploration_result(exploration: Exploration) -> Run:
 
 def never_enabled_notes(model: Model, rules: Sequence[RuleStatistics]) -> list[str]:
     names = ", ".join(never_enabled_rules(model, rules))
-    return (
-        [f"rules that were never enabled, and so not checked: {names}{early_timeouts_suffix(model)}"] if names else []
-    )
+    text = f"rules that were never enabled, and so not checked: {names}{early_timeouts_suffix(model)}"
+    return [NeverEnabledNote(text)] if names else []
 
 
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:

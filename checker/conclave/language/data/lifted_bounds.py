@@ -91,7 +91,7 @@ def ceiling_name(variable: str, leaf: int) -> str:
 
 
 def ceilings_of(model: Any) -> dict[tuple[str, int], int]:
-    """Return a limit for some leaves of variables. A step ignores ``within`` if it starts below all of them."""
+    """Return a limit for some leaves of variables. A step ignores ``within`` if it starts within all of them."""
     ceilings = {}
     for name, bound in size_overrides(model).items() if is_widened(model) else ():
         if name.startswith(_CEILING):

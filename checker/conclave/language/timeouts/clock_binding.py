@@ -24,9 +24,9 @@ from conclave.language.steps import Argument
 from conclave.language.timeouts.clock import (
     AFTER_TIE,
     CONTROL,
+    EXTRA_STALL,
     LEADERLESS_TICKS,
     NODE_CLOCK_RUNS,
-    PATIENCE,
     REAL_TIME_RUNS,
     SLOW_LINKS_LEFT,
     HiddenVariable,
@@ -178,10 +178,10 @@ def _empty_clock(
     model: Any, rules: Sequence[Rule], durations: dict[str, _Durations], further: dict[str, set[int]]
 ) -> Clock:
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
-    patience = size_overrides(model).get(PATIENCE, 0)
+    extra_stall = size_overrides(model).get(EXTRA_STALL, 0)
     if reads_state and (is_lifted(model) or is_counted(model)):
         # Such a copy has wider types, but its runs must be those of the original.
-        original = timing_of(type(model)(**{**model.parameters, SIZES: {PATIENCE: patience}}))
+        original = timing_of(type(model)(**{**model.parameters, SIZES: {EXTRA_STALL: extra_stall}}))
         return Clock(original.resolution, original.latency, original.longest_stall, waits=original.waits)
 
     # A back-off over an ``int`` has no longest duration, so its first few stand for it.
@@ -192,7 +192,7 @@ def _empty_clock(
     resolution = choose_resolution(model, ends if model.parameters[RESOLUTION] else ends | guesses)
 
     longest |= {timer.variable: model.variables[timer.variable].leaves[timer.leaf].high for timer in model._timers}
-    stall = exact(model.parameters[LONGEST_STALL]) or sum(longest.values()) + exact(patience) + resolution
+    stall = exact(model.parameters[LONGEST_STALL]) or sum(longest.values()) + exact(extra_stall) + resolution
     waits = {name: time // resolution for name, time in longest.items()}
     return Clock(resolution, exact(model.parameters[LATENCY]) // resolution, stall // resolution, waits=waits)
 

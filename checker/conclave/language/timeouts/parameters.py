@@ -27,7 +27,10 @@ AUTOMATIC = 0
 TIME_PARAMETERS = {
     LATENCY: (0, "longest time that a message takes"),
     SLOW_LINKS: (1, "times a link stalls in a run"),
-    LONGEST_STALL: (AUTOMATIC, "longest time that a link stalls or a node is paused; 0: longer than any node waits"),
+    LONGEST_STALL: (
+        AUTOMATIC,
+        "longest time that a link stalls or a node is paused; 0: the sum of all timeouts",
+    ),
     RESOLUTION: (AUTOMATIC, "length of a tick; 0: the greatest common factor of all durations"),
     LEADER_WITHIN: (UNLIMITED, "longest time without a leader that the property 'leader within' allows"),
 }

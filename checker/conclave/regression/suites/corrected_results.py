@@ -11,9 +11,7 @@ from conclave.language.classes.bytecode import functions_of, is_user_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.coordination import Coordination
-from conclave.language.data.sizes import size_overrides
 from conclave.language.params import PerNodeParameter
-from conclave.language.timeouts.clock import PATIENCE
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.rivals import present_timing
 from conclave.language.timeouts.timing import timing_of
@@ -84,8 +82,6 @@ def _of_runs(model: Any) -> Iterator[str]:
     """These change the states, and so any result."""
     timing = timing_of(model)
     given = model.parameters
-    if size_overrides(model).get(PATIENCE):
-        yield "a stall or a pause ended before a node that counts its timeouts gave up"
     if len(timing.links) > 1 and given[SLOW_LINKS]:
         yield "a stall held up only one of the networks between two nodes"
     if not all(timeout.has_deadline for timeout in timing.timeouts.values()):

@@ -143,8 +143,6 @@ def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[E
             f"{describe(b if is_counter(a) else a)} cannot be compared with {kind}: a Counter keeps only differences",
             f"compare two of {kind}; where there may be none yet, declare Optional({kind})",
         )
-    offset = max(a.leaf.low, b.leaf.low)  # as in term > epoch + 30
-    evaluator.terms.has_wide_distance |= offset > 1 and offset >= min(a.type.spread, b.type.spread)
     return a.leaf, b.leaf
 
 

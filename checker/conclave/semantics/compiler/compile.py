@@ -24,7 +24,6 @@ from conclave.base.errors import Disabled, ModelMistake, UsageError
 from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
-from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.data.sizes import size_overrides
 from conclave.language.diagnostics.mistakes import combine_mistakes
 from conclave.language.diagnostics.source_positions import is_environment_file
@@ -162,10 +161,6 @@ class Compiler:
         if fixed is not None:
             self.constants = {cell: value for cell, value in self.constants.items() if fixed.get(cell) == value}
         self.terms = terms or (KnownBitsTerms() if sparse_cells else Terms())
-        if terms is None and is_widened(model):
-            from conclave.semantics.compiler.thresholds import ThresholdTerms
-
-            self.terms = ThresholdTerms(model, cells, places, self.constants)
         self.cells = Cells(cells, places, self.constants, self.terms, absent_link_cells(model, places))
         self.cells.meter = meter or Meter()
         self.cells.possible_bits = {cell: self.constants[cell] for cell in sparse_cells if cell in self.constants}

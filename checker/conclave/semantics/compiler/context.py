@@ -235,7 +235,6 @@ class Context:
             return
         if self.footprints and number != self.SENT:
             self.record_access(number, WRITE)
-        self.terms.note_write(number, value)
 
         if self.path is not self.base:
             condition = self.path if condition is None else self.terms.and_(self.path, condition)

@@ -12,7 +12,6 @@ collections of one kind, and otherwise keeps them apart as ``Cases``.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import nullcontext
 from functools import reduce
 from itertools import product, zip_longest
 from typing import Any
@@ -276,12 +275,6 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
     return _convert_typed(terms, value, to_type, check)
 
 
-def fits_range(terms: Terms, number: Expr, to_type: types.IntType) -> Expr:
-    has_no_end = to_type.is_open or to_type.is_extended  # its room is no threshold of the model
-    with terms.in_model_code(False) if has_no_end else nullcontext():
-        return terms.between(to_type.least, number, to_type.most)
-
-
 def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallback) -> Value:
     """Convert a value that has a type to a different type."""
     if isinstance(value.type, types.SetType) and isinstance(to_type, types.SetType):
@@ -298,7 +291,7 @@ def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallba
         value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
-        in_range = fits_range(terms, leaf, to_type)
+        in_range = terms.between(to_type.least, leaf, to_type.most)
         if leaf.low < leaf.high:
             check(in_range, f"a number from {leaf.low} to {leaf.high} leaves {to_type}")
         else:

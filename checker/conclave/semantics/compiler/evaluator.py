@@ -30,7 +30,6 @@ from conclave.semantics.compiler.conversion import (
     SpreadExceeded,
     choose,
     convert,
-    fits_range,
     is_int_enum,
     member_number,
     merge_cases,
@@ -320,7 +319,7 @@ class Evaluator(ABC):
 
         # Keep the exact number. Like an assertion, the check counts only if no later guard disables the step.
         leaf = self.convert(value, source_type, node).leaf
-        holds = fits_range(self.terms, leaf, value_type)
+        holds = self.terms.between(value_type.least, leaf, value_type.most)
         context.check(holds, f"a number leaves {value_type}", node.position, is_assertion=True)
         return Value(value_type, (leaf,))
 

@@ -78,7 +78,7 @@ def execute_function(
     evaluator.call_stack.append(frame)
     try:
         writes = evaluator.context.writes
-        with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack(), evaluator.terms.in_model_code():
+        with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack():
             result = Executor(evaluator, frame).result()
 
         if evaluator.mistakes is not None and function.refusals:

@@ -73,20 +73,19 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
         cells = evaluator.context.cells
         read = (cells.cells[number].variable for number in cells_in([condition.leaf]) if number >= 0)
         is_on_link = not cells.inspected_networks.isdisjoint(read)
-        with evaluator.terms.in_model_code(False):
-            is_within = evaluator.terms.or_(condition.leaf, _is_below_ceilings(evaluator))
+        is_within = evaluator.terms.or_(condition.leaf, _is_under_ceilings(evaluator))
         evaluator.context.bound(is_within, Limit(kind, text, is_on_link=is_on_link))
     return NONE
 
 
-def _is_below_ceilings(evaluator: Evaluator) -> Expr:
+def _is_under_ceilings(evaluator: Evaluator) -> Expr:
     terms = evaluator.terms
     cells = evaluator.context.cells
-    are_below = [
-        terms.lt(cells.read(cells.places[name].rows[0][leaf], evaluator.context.used), terms.int(limit))
+    are_under = [
+        terms.le(cells.read(cells.places[name].rows[0][leaf], evaluator.context.used), terms.int(limit))
         for (name, leaf), limit in ceilings_of(evaluator.model).items()
     ]
-    return terms.and_(*are_below) if are_below else terms.false
+    return terms.and_(*are_under) if are_under else terms.false
 
 
 def _require_rule(evaluator: Evaluator, node: Builtin) -> None:

@@ -16,7 +16,6 @@ from types import UnionType
 from typing import Any
 
 from conclave.language.data import types
-from conclave.language.data.lifted_bounds import is_widened
 from conclave.semantics.compiler import dicts, sets
 from conclave.semantics.compiler.comparison import comparable_pair
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -40,7 +39,7 @@ from conclave.semantics.compiler.symbolic_values import Aggregate, Cases, Opaque
 from conclave.semantics.compiler.tabulation import is_enumerable, tabulate
 from conclave.semantics.compiler.typed_values import integer, truth
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Op, Terms, TooLarge, is_minimum
+from conclave.semantics.transitions.expr import Expr, Terms, TooLarge, is_minimum
 
 _BINARY: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,
@@ -153,14 +152,10 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
         y = terms.narrow(y, y.low, min(branch.high for branch in y.args[1:]))
     if symbol == "**" and y.high > MAX_SHIFT:
         raise TooLarge
-    if symbol == "**" and x is terms.int(2) and y.low >= 0 and is_widened(evaluator.model):
-        return integer(terms.bit(y))  # a table would hide how it grows
     if symbol in ("/", "**"):
         return tabulate(evaluator, _BINARY[symbol], [integer(x), integer(y)], node)
 
     if symbol in "&|^":
-        terms.note_use(Op.BITAND, x, y)
-        terms.note_use(Op.BITAND, y, x)
         return integer(bitwise(terms, symbol, x, y))
     if symbol in ("<<", ">>"):
         evaluator.check(terms.le(terms.int(0), y), "a negative shift count", node)
@@ -183,9 +178,6 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
         counter = evaluator.not_none(counter, "None where a number is needed", node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
-            # Once the sum is stored or chosen, a comparison does not show the increment.
-            earlier = max(counter.leaf.low, 0)  # what has been added already, and has widened the type
-            terms.has_wide_distance |= earlier + increment.high > max(counter.type.spread - earlier, 1)
             total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 

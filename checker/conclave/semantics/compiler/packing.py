@@ -27,7 +27,6 @@ def pack(terms: Terms, value: Value) -> Expr:
     for leaf, expr in zip(value.type.scalar_leaves, value.type.flatten(value.leaves, flatten), strict=True):
         number = terms.narrow(terms.number(expr), leaf.low, leaf.high)  # an unbounded counter may be larger
         parts.append((terms.sub(number, terms.int(leaf.low)), leaf.bits))
-        terms.note_write((value.type, len(parts)), number)
     return terms.concat(parts)
 
 
@@ -37,7 +36,6 @@ def unpack(terms: Terms, value_type: Type, packed: Expr) -> Value:
     for leaf in value_type.scalar_leaves:
         number = terms.add(terms.extract(packed, shift, leaf.bits), terms.int(leaf.low))
         leaves.append(terms.narrow(number, leaf.low, leaf.high))
-        terms.note_read((value_type, len(leaves)), leaves[-1])
         shift += leaf.bits
 
     def queue(leaf: FifoLeaf, length: Expr, slots: list[Expr]) -> Expr:

@@ -16,7 +16,7 @@ from conclave.semantics.compiler.kinds import describe
 from conclave.semantics.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
 from conclave.semantics.compiler.typed_values import from_plain, scalar_index
 from conclave.semantics.frontend.core import Node
-from conclave.semantics.transitions.expr import Expr, Op, Terms
+from conclave.semantics.transitions.expr import Expr, Terms
 
 MAX_ROWS = 4096
 
@@ -47,11 +47,9 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
 
-    terms.note_use(Op.PICK, value.leaf, value.leaf)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
         _check_row_count(value.leaf.high - value.leaf.low + 1, node)
-        with terms.in_model_code(False):
-            return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
+        return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
     index = scalar_index(terms, value.type, value.leaf)
     indices = range(max(index.low, 0), min(index.high + 1, value.type.size))
     _check_row_count(len(indices), node)

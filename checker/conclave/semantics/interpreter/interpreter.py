@@ -168,7 +168,7 @@ class Interpreter:
         self._load(state)
         sent_messages(self.model).clear()
         last: Exception | None = None
-        is_lifted = self._is_below_ceilings(state) if self._ceilings else self._is_lifted
+        is_lifted = self._is_under_ceilings(state) if self._ceilings else self._is_lifted
         with LimitRecorder(is_lifted) as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
@@ -179,10 +179,10 @@ class Interpreter:
             first = limits.error or (Beyond() if limits.is_beyond else last)
             return first, last
 
-    def _is_below_ceilings(self, state: State) -> bool:
+    def _is_under_ceilings(self, state: State) -> bool:
         types = self.model.variables
         values = dict(zip(types, state, strict=True))
-        return all(types[name].split(values[name])[leaf] < limit for (name, leaf), limit in self._ceilings.items())
+        return all(types[name].split(values[name])[leaf] <= limit for (name, leaf), limit in self._ceilings.items())
 
     def execute_strictly(self, state: State, step: Step) -> None:
         """Execute a step, and raise its first obstacle where it occurs. Bounds count even in a lifted model."""

@@ -3,17 +3,16 @@
 A model of rules needs nothing: the engines audit its compiled steps and replay its traces themselves.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Run, Stop
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.verdict import Run, Verdict
 
 EngineCall = Callable[[Request, str], Run]
 """Runs the engine of this name, and enlarges open sizes until they suffice."""
-Explore = Callable[[Model, list[str], int], Run]
-"""Checks these properties in at most so many states."""
 
 
 class Checker(Facet):
@@ -24,8 +23,16 @@ class Checker(Facet):
         """
         return call(request, engine)
 
-    def doubt_bounds(self, request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
-        """Return why the named proofs cannot stand, if a bound that the compiler cannot see into stops time."""
+    def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
+        """Yield the limits of a proof that only this subject can name: its horizon, and those of its environment."""
+        horizon = (limit for limit in proof.stated_extent.limits if limit.is_horizon)
+        return (Cutoff(CutoffKind(limit.kind.value), f"while {limit.text}") for limit in horizon)
+
+    def widened(self, found: Run, factor: int) -> Model | None:
+        """Return the model with ``factor`` times the limits that have cut off steps in ``found``; None if none can be.
+
+        Each run of the result must be a real one. Models of rules are widened by ``checking/beyond/widening.py``.
+        """
         return None
 
     def durations(self) -> dict[str, str]:

@@ -13,6 +13,7 @@ from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
+from conclave.semantics.requests.widening import MAX_WIDER, default_widening_seconds
 from conclave.semantics.results.verdict import Run, Verdict
 
 T = TypeVar("T")
@@ -80,6 +81,12 @@ class Request:
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     is_bounded: bool = False
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
+    wider: int = 1
+    """The factor by which the artificial limits must be widened. A proof with narrower ones is *unknown*."""
+    least_early_timeouts: int = 1
+    """How many a proof must cover if their number is left open. ``wider`` implies it."""
+    widening_seconds: float = field(default_factory=default_widening_seconds)
+    """The time for widening them unasked, and likewise for the search with a silent link."""
     tries_rivals: bool = True
     """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     may_drop_messages: bool = False
@@ -114,6 +121,8 @@ class Request:
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):
             raise UsageError(f"--threads takes a number of at least 1, not {self.threads!r}")
+        if not (isinstance(self.wider, int) and 1 <= self.wider <= MAX_WIDER):
+            raise UsageError(f"--wider takes a whole number from 1 to {MAX_WIDER}, not {self.wider!r}")
 
     def option(self, option: Option[T]) -> T:
         return option.validate(self.options.get(option.name, option.default))

@@ -38,11 +38,12 @@ def covers(verdict: Verdict, known: Sequence[Verdict] = ()) -> bool:
 def describe_limits(verdict: Verdict, known: Sequence[Verdict]) -> Iterator[str]:
     """Yield a phrase for each limit that no other proof has lifted. That of timing only repeats the assumptions."""
     for limit in verdict.limits:
-        if limit.kind is not LimitKind.TIMING and not (verdict.is_proof and _is_lifted(limit, verdict, known)):
+        if limit.kind is not LimitKind.TIMING and not (verdict.is_proof and is_lifted(limit, verdict, known)):
             yield f"up to the horizon: {limit.text}" if limit.is_horizon else f"only {limit.text}"
 
 
-def _is_lifted(limit: Limit, proof: Verdict, known: Sequence[Verdict]) -> bool:
+def is_lifted(limit: Limit, proof: Verdict, known: Sequence[Verdict]) -> bool:
+    """Return whether another proof shows that a limit leaves out no run."""
     if limit.is_horizon:
         return proof.is_proved_beyond
     if not limit.excludes_errors or limit.is_of_engine:

@@ -11,6 +11,10 @@ class AssumptionNote(str):
     """Repeats one of ``Run.assumptions``."""
 
 
+class NeverEnabledNote(str):
+    """Names the rules that a search has found disabled in all states."""
+
+
 class TimeNote(str):
     """How long a check took. ``work`` says what was done in that time."""
 

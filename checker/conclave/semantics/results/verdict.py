@@ -31,6 +31,7 @@ from conclave.language.timeouts.rivals import present_timing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, timing_limits
 from conclave.semantics.results.coverage import UnreachedLines, coverage_note
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind
@@ -69,6 +70,7 @@ class Outcome(Enum):
 
 _SIGNS = {Outcome.HOLDS: "✓", Outcome.VIOLATED: "✗", Outcome.UNKNOWN: "?", Outcome.MODEL_ERROR: "!"}
 VACUOUS_SIGN = "○"
+BOUNDED_SIGN = "◐"
 
 
 COST_KINDS = ("messages", "steps", "all messages", "all steps")
@@ -84,38 +86,6 @@ class Stop(NamedTuple):
     cause: Cause
     reason: str
     safeguard: Safeguard | None = None
-
-
-class StallTest(NamedTuple):
-    """What the states of a search say about the default stall. All is 0 if the model cannot count.
-
-    missing: the time by which a count outlasts it.
-    situations: how many states there are, apart from their times and messages.
-    extremes: how many contents the memories of processes have only after faults, plus the situations of a long count.
-    has_backlog: whether a process may take time to work off the messages of a stall.
-    waited: if so, how far the timers get, added up over the situations.
-    """
-
-    missing: int = 0
-    situations: int = 0
-    extremes: int = 0
-    has_backlog: bool = False
-    waited: int = 0
-
-
-class Variety(NamedTuple):
-    """What the states of a search say about a wider bound. See ``checking/timing/variety.py``.
-
-    contents: the values that the variables of a process have together, under each set of faults.
-    has_far_threshold: whether the bound may keep a growing number from a threshold.
-    situations: how many states there are, apart from their times and messages.
-    has_last_phase: whether some of the contents occur in the highest term alone.
-    """
-
-    contents: frozenset[tuple[tuple[str, ...], tuple[int, ...]]] = frozenset()
-    has_far_threshold: bool = False
-    situations: int = 0
-    has_last_phase: bool = False
 
 
 @dataclass(frozen=True, repr=False)
@@ -185,12 +155,14 @@ class Verdict:
     """Whether a second proof covers the runs beyond the horizon."""
     weaker: tuple[WeakerAnswer, ...] = ()
     """If time or memory ran out, the strongest answers with fewer nodes or faults."""
-    outrun: tuple[tuple[str, str], ...] | None = None
-    """Each step that a bound cuts off before some timer has run out, with that timer. None if nothing has looked."""
-    stall_test: StallTest | None = None
-    """None if nothing has looked."""
-    variety: Variety | None = None
-    """None unless a search with wider bounds may follow."""
+    skips_near_ties: bool = False
+    """Whether a proof takes timers that miss a tie by less than a tick for tied."""
+    bounded_by: tuple[Cutoff, ...] = ()
+    """The artificial limits of a proof. It gets a ✓ if there are none, and otherwise a ◐."""
+    narrower: Verdict | None = None
+    """The proof within the first limits, if this one has the wider ones that the time for widening has reached."""
+    widening: int = 1
+    """The factor by which the limits were widened in the search that has this verdict."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -227,29 +199,36 @@ class Verdict:
 
     @builtins.property
     def limit_qualifier(self) -> str:
-        """The words that follow "holds" if runs are left out, such as " up to the horizon"."""
+        """The words that follow "holds" if runs are left out, such as " up to term 12"."""
         if not self.is_proof:
             return ""
         text = " with probability 1" if self.is_almost_sure else ""
-        if self.stated_extent.horizon:
-            text += " up to the horizon"
-        if self.extent.restrictions:
-            text += f" in {' and '.join(self.extent.restrictions)}"
+        if self.bounded_by:
+            text += f" {describe_cutoffs(self.bounded_by)}"
+
+        # The cutoffs have named the other limits.
+        has_few_early = any(cutoff.kind is CutoffKind.EARLY_TIMEOUTS for cutoff in self.bounded_by)
+        assumed = [one for one in self.assumptions if not (has_few_early and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
+        errors = [limit for limit in self.limits if limit.kind is LimitKind.MODEL_ERRORS]
+        if restrictions := [limit.text for limit in (*errors, *timing_limits(assumed))]:
+            text += f"{',' if self.bounded_by else ''} in {' and '.join(restrictions)}"
         return text
 
     @builtins.property
     def sign(self) -> str:
         """The symbol of the outcome. A vacuous property was never put to the test, so it gets no ✓."""
-        return VACUOUS_SIGN if self.vacuous else self.outcome.sign
+        if self.vacuous:
+            return VACUOUS_SIGN
+        return BOUNDED_SIGN if self.bounded_by else self.outcome.sign
 
     @builtins.property
     def qualifier(self) -> str:
-        """All that a report must add to the outcome, such as " up to the horizon, but vacuously"."""
+        """All that a report must add to the outcome, such as " up to term 12, but vacuously"."""
         return self.limit_qualifier + (", but vacuously" if self.vacuous else "")
 
     @builtins.property
     def short_qualifier(self) -> str:
-        """The same for a label without the word "holds", such as "up to the horizon, vacuously"."""
+        """The same for a label without the word "holds", such as "up to term 12, vacuously"."""
         return self.qualifier.removeprefix(",").strip().replace("but vacuously", "vacuously")
 
     @builtins.property
@@ -297,6 +276,8 @@ class Verdict:
             assumptions=(),
             failover=None,
             is_proved_beyond=False,
+            bounded_by=(),
+            narrower=None,
             scope=self.scope + (self.extent.horizon_suffix if self.is_proved_beyond else ""),
         )
         if keeps_trace:
@@ -566,6 +547,22 @@ class Run:
         values = [Assumption(AssumptionKind.ENVIRONMENT, subjects.get(line, ""), text=line) for line in assumptions]
         return self._stating(assumptions).with_assumptions(lambda _: values)
 
+    def with_proof(self, proof: Verdict) -> Run:
+        """Replace the verdict on a property by one with other assumptions, and have the reports show those."""
+        verdicts = tuple(proof if verdict.property == proof.property else verdict for verdict in self.verdicts)
+        texts = [one.text for verdict in verdicts for one in verdict.assumptions]
+        outdated = {one.text for one in self.verdict(proof.property).assumptions}.difference(texts)
+        notes = tuple(note for note in self.notes if note.removeprefix("assumed: ") not in outdated)
+        assumptions = tuple(text for text in self.assumptions if text not in outdated)
+        return replace(self, verdicts=verdicts, notes=notes, assumptions=assumptions)._stating(texts)
+
+    def within_first_limits(self) -> Run:
+        """Return the result without the scopes that depend on the machine's speed, for comparing it with another."""
+        result = self
+        for narrower in (verdict.narrower for verdict in self.verdicts if verdict.narrower is not None):
+            result = result.with_proof(narrower)
+        return result
+
     def _stating(self, lines: Iterable[str]) -> Run:
         new = [line for line in dict.fromkeys(lines) if line and line not in self.assumptions]
         notes = (*self.notes, *(AssumptionNote(f"assumed: {line}") for line in new))
@@ -595,6 +592,11 @@ class Run:
     def holds(self) -> bool:
         """Whether every property that was asked for was checked, and holds."""
         return not self.unchecked and all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
+
+    @property
+    def bounded(self) -> dict[str, Verdict]:
+        """The verdicts of the properties that hold only within artificial limits, by name."""
+        return {verdict.property: verdict for verdict in self.verdicts if verdict.bounded_by}
 
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert check(...)`` would otherwise always pass."""

@@ -8,7 +8,7 @@ object, so a back end translates each only once.
 from __future__ import annotations
 
 import builtins
-from collections.abc import Callable, Container, Hashable, Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
@@ -113,8 +113,6 @@ class Terms:
         self._junctions: dict[tuple[Op, tuple[Expr, ...]], Expr] = {}
         self.false = self._make(Op.CONST, Sort.BOOL, (), 0, 0, 0)
         self.true = self._make(Op.CONST, Sort.BOOL, (), 1, 1, 1)
-        self.has_wide_distance = False
-        """Whether the model may test two counters for a distance beyond their spread."""
 
     def anew(self) -> Terms:
         """Return an empty factory that simplifies in the same way."""
@@ -525,28 +523,10 @@ class Terms:
 
     def counter_distance(self, a: Expr, b: Expr) -> Expr:
         """Subtract two unbounded counters. A subclass can observe this, and ``increase_counter``."""
-        self.has_wide_distance = True  # only a widened model follows the distance
         return self.sub(a, b)
 
     def increase_counter(self, counter: Expr, increment: Expr) -> Expr:
         return self.add(counter, increment)
-
-    def in_model_code(self, is_inside: builtins.bool = True) -> AbstractContextManager[None]:
-        """Mark a block whose expressions come from the model's methods, as opposed to the compiler's bookkeeping."""
-        return nullcontext()
-
-    def has_far_threshold(self) -> builtins.bool:
-        """Return whether a bound may keep a growing number from a threshold. See ``compiler/thresholds.py``."""
-        return self.has_wide_distance
-
-    def note_write(self, field: Hashable, number: Expr) -> None:
-        """Tell a subclass what goes into a cell, or into a field of a message, queue or bag."""
-
-    def note_read(self, field: Hashable, number: Expr) -> None:
-        """Tell a subclass which expression reads such a field."""
-
-    def note_use(self, op: Op, a: Expr, b: Expr) -> None:
-        """Tell a subclass that a number is masked (``BITAND``), or that Python computes with each value (``PICK``)."""
 
     def ignores_bound(self, condition: Expr) -> builtins.bool:
         """Return whether ``within(condition)`` is left out. A subclass may have no need of some bounds."""

@@ -18,7 +18,7 @@ from conclave.language.model import Model, State
 from conclave.language.tables import ROW_LOCK
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Facet, Traits
-from conclave.semantics.requests.checker import Checker, EngineCall, Explore
+from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.results.advisor import Advice, Advisor
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 from conclave.semantics.traces.author_code import AuthorCode
@@ -39,7 +39,7 @@ from conclave.systems.actors.sandbox import capture_output
 if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.semantics.requests.request import Request
-    from conclave.semantics.results.verdict import Run, Stop
+    from conclave.semantics.results.verdict import Run
     from conclave.semantics.traces.trace import Trace, TraceStep
 
 SOURCE_PROPERTY = "__conclave_source_property__"
@@ -61,11 +61,6 @@ class ActorChecker(Checker):
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
         check = checking.ActorCheck(call, describe_assumptions).check
         return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
-
-    def doubt_bounds(self, request: Request, result: Run, names: list[str], explore: Explore) -> Stop | None:
-        from conclave.systems.actors.stopped_time import doubt_bounds
-
-        return doubt_bounds(request, result, names, explore)
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)

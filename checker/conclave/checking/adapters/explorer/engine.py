@@ -20,18 +20,16 @@ from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uni
 from conclave.base.errors import UsageError
 from conclave.checking.asking.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.checking.engine import Engine
-from conclave.checking.questions import has_default_stall, uses_zones
-from conclave.checking.timing.urgency import has_clock, waits_in_rules
+from conclave.checking.questions import uses_zones
 from conclave.engines.search.persistence import CHECKPOINT_SECONDS, Persistence
 from conclave.engines.search.source_info import SourceInfo
 from conclave.language.classes.bytecode import is_user_class
-from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.verdict import Run, StallTest, Variety
+from conclave.semantics.results.verdict import Run
 
 if TYPE_CHECKING:
     from conclave.engines.liveness.run_graph import RunGraph
@@ -234,12 +232,6 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
     elif exploration.is_complete and is_compiled:
         result = replace(result, unreached=audit_search(exploration))
 
-    outrun = _outrun_timers(exploration, result) if tabled is None else None
-    stall = _stall_test(exploration, result) if tabled is None else None
-    variety = _variety(exploration, result) if tabled is None else None
-    noting_limits = partial(_noting_limits, outrun=outrun, stall=stall, variety=variety)
-    result = noting_limits(result)
-
     # The caller falls back on this result if the time ends during the analysis of the graph.
     if exploration.is_complete:
         stands = is_compiled
@@ -254,58 +246,11 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         from conclave.checking.adapters.explorer.graph_analysis import analyze_graph
 
         get_chances = _probability_query(request) if chances else None
-        result = noting_limits(analyze_graph(exploration, result, bounds, get_chances))
+        result = analyze_graph(exploration, result, bounds, get_chances)
 
     if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
         result = _with_starvation(exploration, result)
     return mark_if_trivial(exploration, result)
-
-
-def _outrun_timers(exploration: Exploration, result: Run) -> tuple[tuple[str, str], ...] | None:
-    if exploration.persistent is not None or not result.verdicts[0].horizon:
-        return None
-    from conclave.checking.further.stopped_time import may_outrun_timers
-
-    if not may_outrun_timers(exploration.request, result.verdicts[0]):
-        return None
-    from conclave.checking.timing.outrun_timers import TimerProgress
-
-    return tuple(TimerProgress.of(exploration).outrun())
-
-
-def _stall_test(exploration: Exploration, result: Run) -> StallTest | None:
-    is_sample = exploration.request.max_states is not None and not exploration.is_out_of_time and not result.interrupted
-    if not has_default_stall(exploration.model) or not (exploration.is_complete or is_sample):
-        return None
-    from conclave.checking.timing.situations import ReachedStates, examine_stall
-
-    test = examine_stall(exploration.model, ReachedStates.of(exploration))
-    if not test.has_backlog or not exploration.is_complete:
-        return test
-    from conclave.checking.timing.outrun_timers import TimerProgress
-
-    return test._replace(waited=TimerProgress.of(exploration).total_wait())
-
-
-def _variety(exploration: Exploration, result: Run) -> Variety | None:
-    model = exploration.model
-    is_at_horizon = is_widened(model) or bool(result.verdicts[0].horizon)
-    is_cut_short = result.lacked_resources or result.interrupted
-    if not is_at_horizon or is_cut_short or exploration.persistent is not None or not waits_in_rules(model):
-        return None
-    from conclave.checking.timing.situations import ReachedStates
-    from conclave.checking.timing.variety import stores_number, variety_of
-
-    if not has_clock(model) and (not stores_number(model) or exploration.sample_search is None):
-        return None
-    return variety_of(ReachedStates.of(exploration))
-
-
-def _noting_limits(
-    result: Run, outrun: tuple[tuple[str, str], ...] | None, stall: StallTest | None, variety: Variety | None
-) -> Run:
-    verdicts = (replace(verdict, outrun=outrun, stall_test=stall, variety=variety) for verdict in result.verdicts)
-    return replace(result, verdicts=tuple(verdicts))
 
 
 def _with_starvation(exploration: Exploration, result: Run) -> Run:

@@ -15,16 +15,11 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.numerals import plural
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.dropping import find_obsolete
-from conclave.checking.adapters.explorer.zones.progress import ZoneProgress
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
 from conclave.checking.asking.log import logged_search
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.checking.beyond.counting import counted_copy
-from conclave.checking.further.stopped_time import may_outrun_timers
 from conclave.checking.hints.lints import reading_notes
-from conclave.checking.questions import has_default_stall
-from conclave.checking.timing.situations import ReachedStates, examine_stall
-from conclave.checking.timing.variety import variety_of
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.liveness.graph.csr import BoolArray
@@ -32,7 +27,7 @@ from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import audit_zones
 from conclave.engines.zones.automaton import Automaton, Kind
-from conclave.engines.zones.concrete import Translation, run_of
+from conclave.engines.zones.concrete import run_of
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.schedule import Event, schedule_to, stay_in
@@ -40,7 +35,6 @@ from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
-from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.language.rules import RuleKind
@@ -59,10 +53,8 @@ from conclave.semantics.results.verdict import (
     Outcome,
     RuleStatistics,
     Run,
-    StallTest,
     Statistics,
     Stop,
-    Variety,
     Verdict,
     VerdictBuilder,
 )
@@ -102,8 +94,6 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     found = logged_search(EXPLORER, check_with_ticks, rest)
     answers = {v.property: v for v in found.verdicts if v.trace is not None or (v.is_final and found.is_complete)}
     verdicts = (answers.get(verdict.property, verdict) for verdict in result.verdicts)
-    if found.is_complete:  # ticks tell more exactly how far the timers come
-        verdicts = (replace(verdict, outrun=found.verdicts[0].outrun) for verdict in verdicts)
     return replace(result, verdicts=tuple(verdicts), interrupted=found.interrupted)
 
 
@@ -132,9 +122,6 @@ class _ZoneCheck:
         self._verdicts: dict[str, Verdict] = {}
         self.undecided: list[str] = []
         self._runs: ZoneRuns | None = None
-        self._outrun: tuple[tuple[str, str], ...] | None = None
-        self._stall_test: StallTest | None = None
-        self._variety: Variety | None = None
         self._begin()
 
     def run(self) -> Run:
@@ -189,7 +176,6 @@ class _ZoneCheck:
                 self._begin()
                 return self._explore()
             if request.max_states is not None and stored > request.max_states:
-                self._examine_states()
                 return Stop(Cause.NOT_NEEDED, f"the search reached its limit after {self._count}")
         return self._fail(self._failing_run()) if self._search.has_failed else None
 
@@ -253,15 +239,9 @@ class _ZoneCheck:
         request = self._request
         zones = ZoneGraph(self._search)
         audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
-        self._examine_states()
-        if self._stall_test is not None and self._stall_test.has_backlog:
-            self._stall_test = self._stall_test._replace(waited=ZoneProgress(zones, self._model).total_wait())
         runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
         builder = self._builder
-        no_error = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
-        if no_error.horizon and may_outrun_timers(request, no_error):
-            self._outrun = tuple(ZoneProgress(zones, self._model).outrun())
-        self._verdicts[NO_MODEL_ERROR.name] = no_error
+        self._verdicts[NO_MODEL_ERROR.name] = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
         if request.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
             with suppress(Undecided):
@@ -298,21 +278,6 @@ class _ZoneCheck:
             vacuous = prop.lacking.missing
         return self._builder.build(prop, Outcome.HOLDS, vacuous=vacuous)
 
-    def _examine_states(self) -> None:
-        space = self._space
-        parts = np.array_split(space.locations, space.fields.count // _MANY_ZONES + 1)
-        states = ReachedStates(
-            self._automaton.control,
-            space.native.layout,
-            space.fields.count,
-            lambda: map(space.states, parts),
-            Translation(space.system.model, self._model),
-        )
-        if has_default_stall(self._model):
-            self._stall_test = examine_stall(self._model, states)
-        if space.system.horizon or is_widened(self._model):
-            self._variety = variety_of(states)
-
     # The result.
 
     @property
@@ -342,9 +307,7 @@ class _ZoneCheck:
             model,
             request.name,
             parameters=shown_parameters(model),
-            verdicts=tuple(
-                replace(v, outrun=self._outrun, stall_test=self._stall_test, variety=self._variety) for v in listed
-            ),
+            verdicts=tuple(listed),
             figures=self._statistics(),
             rules=rules,
             notes=(*never_enabled_notes(model, rules), *reading_notes(model)),

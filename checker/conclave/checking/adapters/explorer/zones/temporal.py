@@ -13,7 +13,6 @@ import numpy as np
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
-from conclave.checking.questions import has_default_stall
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors, valuation_of, with_vacuity
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
@@ -130,11 +129,9 @@ class ZoneRuns:
     # Verdicts.
 
     def passing_of_time(self, builder: VerdictBuilder) -> Verdict:
-        """The questions about ties, horizons and stalls need the figure even if recovery is not checked."""
+        """The questions about ties need the figure even if recovery is not checked."""
         self._require_passing_time()
-        needs_figure = self._space.automaton.timing.leader_within is not None and (
-            self._ties.any() or self.at_horizon.any() or has_default_stall(self.model)
-        )
+        needs_figure = self._space.automaton.timing.leader_within is not None and self._ties.any()
         return builder.build(NO_STARVED_TIMEOUT, Outcome.HOLDS, failover=self._failover if needs_figure else None)
 
     def time_limit(self, prop: Property, builder: VerdictBuilder) -> Verdict:

@@ -1,0 +1,93 @@
+"""Lists the artificial limits of a proof. This list alone tells a ✓ from a ◐, so a new limit must be added here.
+
+A limit is artificial if it belongs to the search. A parameter that the user has given, such as ``longest_stall=``, is a
+part of the question, as ``crashes=1`` is. If an engine cannot tell whether a limit has cut off a step, it is listed.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from conclave.checking.questions import has_default_stall, longest_stall
+from conclave.language.data.lifted_bounds import ceilings_of
+from conclave.language.data.sizes import describe_sizes
+from conclave.language.faults.clocks import Clocks
+from conclave.language.model import Model
+from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION, SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.checker import Checker
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.covering import is_lifted
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
+
+
+def with_cutoffs(found: Run) -> Run:
+    verdicts = (replace(v, bounded_by=cutoffs_of(found, v)) if v.is_proof else v for v in found.verdicts)
+    return replace(found, verdicts=tuple(verdicts))
+
+
+def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
+    model = found.model
+    cutoffs = [*_of_subject(model, proof), *_of_sizes(found, proof)]
+    if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
+        cutoffs += [*_of_stalls(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
+    return tuple(dict.fromkeys(cutoffs))
+
+
+def _of_subject(model: Model, proof: Verdict) -> Iterator[Cutoff]:
+    """The horizon, and the limits of the environment of actors and programs."""
+    for cutoff in Checker.of(model).cutoffs(proof):
+        if cutoff.kind is CutoffKind.WITHIN and ceilings_of(model):
+            from conclave.checking.beyond.widening import describe_ceilings
+
+            yield Cutoff(CutoffKind.WITHIN, f"up to {describe_ceilings(model)}")
+        else:
+            yield cutoff
+
+
+def _of_sizes(found: Run, proof: Verdict) -> Iterator[Cutoff]:
+    """A model error cuts off no step, unless it is the overflow of a size."""
+    model = found.model
+    for limit in proof.limits:
+        if limit.kind is LimitKind.DUPLICATES:
+            capacity = min(links.capacity for links in model.networks.values() if links.duplicates)
+            yield Cutoff(CutoffKind.SIZE, f"with duplicates only while a link of capacity {capacity} has room")
+        elif limit.kind in (LimitKind.CAPACITY, LimitKind.OPEN_SIZE) and not is_lifted(limit, proof, found.verdicts):
+            yield Cutoff(CutoffKind.SIZE, f"while {join_with_and(_sizes(model)) or 'each capacity'} has room")
+
+
+def _sizes(model: Model) -> list[str]:
+    given = (f"{name} capacity={links.capacity}" for name, links in model.networks.items() if not links.is_monotonic)
+    return [*dict.fromkeys([*given, *describe_sizes(model)])]
+
+
+def _of_stalls(model: Model) -> Iterator[Cutoff]:
+    """A stall or a pause that can begin can last until its limit. A link stalls only when a message is due."""
+    if not has_default_stall(model):
+        return
+    timing = timing_of(model)
+    can_stall = model.parameters[SLOW_LINKS] and any(map(timing.must_be_received, model.rules))
+    faults = [name for name, is_possible in (("stalls", can_stall), ("pauses", timing.pauses)) if is_possible]
+    if faults:
+        yield Cutoff(CutoffKind.STALL, f"for {' and '.join(faults)} up to {longest_stall(model)}")
+
+
+def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
+    for one in proof.assumptions:
+        if one.kind is AssumptionKind.EARLY_TIMEOUTS and one.covered is not None and has_unstated_budget(model):
+            yield Cutoff(CutoffKind.EARLY_TIMEOUTS, f"with {one.condition}")
+
+
+def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
+    """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/timed-runs.md``."""
+    timing = timing_of(model)
+    tick = timing.resolution
+    has_drift = timing.has_durations and isinstance(model, Clocks) and model.drift
+    if has_drift and model.parameters[RESOLUTION] == AUTOMATIC:
+        yield Cutoff(CutoffKind.RESOLUTION, f"for drift in steps of {tick}")
+    if proof.skips_near_ties:
+        yield Cutoff(CutoffKind.RESOLUTION, f"if timers that miss a tie by less than {tick} count as tied")

@@ -1,0 +1,69 @@
+"""Searches for violations of safety during a stall of any length.
+
+A stall that has not ended yet needs no backlog: its link just delivers nothing. So the search cuts a link in place of
+stalling one, which is far cheaper than a long stall. It only refutes, once its run has replayed with a real stall.
+"""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.asking.follow_up import budget_for_widening, follow_up, with_sizes_of
+from conclave.checking.asking.search import Check, search
+from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
+from conclave.language.election import Election
+from conclave.language.properties import Scope
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.cutoffs import CutoffKind
+from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.results.verdict import Run
+
+
+def start_silent_link(check: Check) -> None:
+    with suppress(ModelMistake, UsageError):
+        if question := _question(check):
+            check.background.start_search(question, partial(search, check.ask))
+
+
+def silent_link(check: Check) -> Iterator[Evidence]:
+    try:
+        with suppress(ModelMistake, UsageError):  # a model need not accept these parameters
+            if question := _question(check):
+                yield from _refutations(check, check.background.search(question, partial(search, check.ask)))
+    except GaveUp as problem:
+        yield CutShort(problem.cause is Cause.INTERRUPT)
+
+
+def _question(check: Check) -> Request | None:
+    request = check.request
+    model = request.model
+    if request.is_bounded or not request.widening_seconds or check.result.interrupted:
+        return None
+    # No outage counts during a stall.
+    invariants = [prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and prop.name != TIME_LIMIT]
+    stalled = {v.property for v in check.proofs if any(cutoff.kind is CutoffKind.STALL for cutoff in v.bounded_by)}
+    names = [prop.name for prop in invariants if prop.name in stalled]
+    can_cut = isinstance(model, Election) and model.__has_cut_links__ and model.cut_links == 0
+    if not names or not can_cut or not model.parameters[SLOW_LINKS]:
+        return None
+
+    given = {name: model.parameters[name] for name in model.__given__}
+    silent = type(model)(**given | {"cut_links": 1, SLOW_LINKS: 0})
+    question = follow_up(request, with_sizes_of(check.result.model, silent), names)
+    return replace(question, deadline=budget_for_widening(request))
+
+
+def _refutations(check: Check, found: Run) -> Iterator[Evidence]:
+    if found.interrupted:
+        yield CutShort(is_interrupted=True)
+    for verdict in found.violated.values():
+        from conclave.checking.saved.stalling import replay_as_stall
+
+        with interruptible(check.request.deadline):
+            stalled = replay_as_stall(check.result.model, found, verdict)
+        if stalled is not None:
+            yield Answer(stalled, Carries.RUNS)

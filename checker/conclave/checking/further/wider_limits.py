@@ -1,0 +1,245 @@
+"""The one loop that widens all artificial limits together: the horizon and the default stall.
+
+Each stage is a whole check of a wider model, so its proofs are true of the scope that they name. It may refute a
+property with a run that replays, prove it, or widen the scope of its ◐. A stage that does not end changes nothing,
+unless the user has demanded it with ``--wider``.
+"""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.asking.follow_up import Ask, budget_for_widening, follow_up
+from conclave.checking.asking.log import asking_all
+from conclave.checking.asking.search import Check
+from conclave.checking.asking.unknown import remedy_for
+from conclave.checking.decision import decide, has_run
+from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
+from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
+from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.widening import FACTORS
+from conclave.semantics.results.assumptions import AssumptionKind, gained
+from conclave.semantics.results.cutoffs import HORIZON_KINDS, CutoffKind, describe_cutoffs
+from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.limits import describe_bounds
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
+
+_STATES_PER_SECOND = 40_000
+"""After a first search with more states for each second of the budget, four times the limits rarely end in time."""
+_STATES_PER_ZONE = 20
+"""A zone takes about as long as so many states."""
+
+
+def wider_limits(check: Check, run_check: Ask) -> Iterator[Evidence]:
+    """``run_check`` takes a request to its final verdicts."""
+    if check.request.wider > 1:
+        return _Widening(check, run_check).as_demanded()
+    return _Widening(check, run_check).within_budget()
+
+
+class _Widening:
+    def __init__(self, check: Check, run_check: Ask) -> None:
+        self._request = check.request
+        self._engine = check.engine
+        self._run_check = run_check
+        self._first = check.result
+
+    def within_budget(self) -> Iterator[Evidence]:
+        request = self._request
+        result = self._first
+        if request.is_bounded or result.interrupted or result.lacked_resources:
+            return
+        if _cost(result) > _STATES_PER_SECOND * request.widening_seconds:
+            return
+
+        budget = budget_for_widening(request)
+        names = [verdict.property for verdict in result.verdicts if _has_narrow_limits(verdict)]
+        stage_seconds = 0.0
+        for factor in FACTORS:
+            remaining = budget.remaining
+            is_hopeless = remaining is not None and remaining <= stage_seconds  # each stage takes longer than the last
+            if request.selection.names.isdisjoint(names) or is_hopeless:
+                return
+            started = budget.elapsed
+            found = self._stage(factor, names, budget)
+            stage_seconds = budget.elapsed - started
+            if found is None:
+                return
+
+            evidence = [*self._refutations(found, names), *self._wider_proofs(result, found, names)]
+            if found.interrupted or request.deadline.remaining == 0:
+                evidence.append(CutShort(found.interrupted))
+            yield from evidence
+            result = decide(result, evidence)
+            names = [] if result.interrupted else [name for name in names if _has_narrow_limits(found.verdict(name))]
+
+    def as_demanded(self) -> Iterator[Evidence]:
+        factor = self._request.wider
+        names = [v.property for v in self._first.verdicts if _has_narrow_limits(v) or _is_open_at_horizon(v)]
+        if not names:
+            return
+        found = None if self._first.interrupted else self._stage(factor, names, self._request.deadline)
+        if found is None:
+            cause = Cause.INTERRUPT if self._first.interrupted else Cause.HORIZON
+            problem = "interrupted" if self._first.interrupted else "the model has no room for them; widen its bounds"
+            yield from (self._unmet(name, Stop(cause, problem)) for name in names)
+            return
+
+        refutations = [*self._refutations(found, names)]
+        for name in names:
+            stop = _why_no_proof(found, name)
+            yield Widened(found.verdict(name), is_demanded=True) if stop is None else self._unmet(name, stop)
+        yield from refutations
+        if found.is_complete:
+            yield Ran(found)
+        if found.interrupted or found.lacked_resources:
+            yield CutShort(found.interrupted)
+
+    def _unmet(self, name: str, stop: Stop) -> Doubt:
+        known = self._first.verdict(name).bounded_by
+        so_far = f"no violation {describe_cutoffs(known)}, but " if known else ""
+        reason = f"{so_far}no answer with limits {self._request.wider} times as wide: {stop.reason}"
+        return Doubt([name], Stop(stop.cause, reason))
+
+    # One stage.
+
+    def _stage(self, factor: int, names: list[str], deadline: Deadline) -> Run | None:
+        """Return None if there is no wider model that the compiler accepts."""
+        request = self._request
+        is_demanded = request.wider > 1
+        # A search ends at the last violation unless it is asked about model errors, which it reports in any case.
+        asked = [name for name in names if name != NO_MODEL_ERROR.name or name in request.selection.names]
+        # Other engines would join the explorer only after the budget has ended.
+        engine = EXPLORER if self._engine == AUTO and not is_demanded else self._engine
+
+        for model in self._wider_models(factor):
+            question = replace(
+                follow_up(request, model, asked or names),
+                deadline=deadline,
+                options=request.options if is_demanded else {},
+                least_early_timeouts=request.wider,
+                on_progress=request.on_progress,
+                budget=_reductions_of(request.budget),
+            )
+            with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):
+                found = self._run_check(question, engine)
+                # The alarm of the time limit looks like an interrupt.
+                is_interrupted = found.interrupted and deadline.remaining != 0
+                verdicts = tuple(replace(verdict, widening=factor) for verdict in found.verdicts)
+                return replace(found, verdicts=verdicts, interrupted=is_interrupted)
+        return None
+
+    def _wider_models(self, factor: int) -> Iterator[Model]:
+        first = self._first
+        model = first.model
+        if not Traits.of(model).has_editable_rules:
+            yield from filter(None, [Checker.of(model).widened(first, factor)])
+            return
+
+        copies = iter([model])
+        if model.counting or any(verdict.horizon for verdict in first.verdicts):  # a longer stall needs more room, too
+            from conclave.checking.beyond.widening import widened_copies
+
+            copies = widened_copies(first, factor)
+        for copy in copies:
+            with suppress(ModelMistake):  # the stall may have too many ticks
+                yield with_longer_stall(copy, (factor - 1) * longest_stall(model)) if has_default_stall(model) else copy
+
+    def _wider_proofs(self, result: Run, found: Run, names: list[str]) -> Iterator[Evidence]:
+        if result.costs or result.chances:  # these figures are about the first limits
+            return
+        proved = [name for name in names if _why_no_proof(found, name) is None]
+        wider = [found.verdict(name) for name in proved if _covers(found.verdict(name), result.verdict(name))]
+        yield from map(Widened, wider)
+        if wider and found.is_complete:
+            yield Ran(found)
+
+    def _refutations(self, found: Run, names: list[str]) -> Iterator[Evidence]:
+        """The sizes that a model declares were chosen for its own limits, so an overflow refutes nothing."""
+        for verdict in found.verdicts:
+            is_asked = verdict.property in names or verdict.outcome is Outcome.MODEL_ERROR
+            if is_asked and has_run(verdict) and verdict.overflow is None:
+                try:
+                    with interruptible(self._request.deadline):
+                        confirmed = self._confirmed(found, verdict)
+                except GaveUp as problem:
+                    yield CutShort(problem.cause is Cause.INTERRUPT)
+                    return
+                if confirmed is not None:
+                    yield Answer(replace(confirmed, is_shortest=False, widening=verdict.widening), Carries.RUNS)
+
+    def _confirmed(self, found: Run, verdict: Verdict) -> Verdict | None:
+        """Return the verdict with a run of the user's model. One beyond a ``within`` may turn out to be spurious."""
+        copy = found.model
+        has_rules = Traits.of(copy).has_editable_rules
+        if has_rules and not is_widened(copy):  # only its stall is longer
+            return verdict
+        if has_rules:
+            from conclave.checking.saved.replaying import replay_of_copy
+
+            replayed = replay_of_copy(self._first, found, verdict)
+            if replayed is not None or ignores_bounds(copy) or ceilings_of(copy):
+                return replayed
+
+        # No single run shows a dead end or a trap, but this copy has only real runs.
+        limits = dict.fromkeys(limit for first in self._first.verdicts for limit in first.limits)
+        return replace(verdict, beyond=verdict.beyond or describe_bounds(limits))
+
+
+def _has_narrow_limits(verdict: Verdict) -> bool:
+    """Early timeouts have a question of their own, which can prove any number."""
+    is_narrow = any(cutoff.kind in HORIZON_KINDS or cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by)
+    return is_narrow and verdict.extent.method is not Method.EVERY_N
+
+
+def _is_open_at_horizon(verdict: Verdict) -> bool:
+    return verdict.cause is Cause.HORIZON and bool(verdict.horizon)
+
+
+def _why_no_proof(found: Run, name: str) -> Stop | None:
+    """Return None if a stage has a proof that is about the user's model."""
+    verdict = found.verdict(name)
+    failure = next((other for other in found.verdicts if other.outcome is Outcome.MODEL_ERROR), None)
+    if failure is not None:
+        return Stop(Cause.HORIZON, f"they lead to a model error: {failure.reason}")
+    if verdict.cause is not None:
+        return Stop(verdict.cause, verdict.reason or remedy_for(verdict.cause))
+    if not verdict.is_proof:
+        return Stop(Cause.HORIZON, "it fails in a run that may rely on the number of a bound; widen that in the model")
+    if is_widened(found.model):
+        from conclave.checking.beyond.widening import rules_with_narrow_choices
+
+        if rules := rules_with_narrow_choices(found.model):
+            return Stop(Cause.HORIZON, f"the choices of {join_with_and(rules)} do not grow; raise the bound yourself")
+    return None
+
+
+def _covers(wider: Verdict, proof: Verdict) -> bool:
+    """A wider model may be too large for what the first check has shown, such as any number of early timeouts."""
+
+    def kinds(verdict: Verdict) -> set[CutoffKind]:
+        return {CutoffKind.WITHIN if one.kind in HORIZON_KINDS else one.kind for one in verdict.bounded_by}
+
+    timing = [one for one in wider.assumptions if one.kind is AssumptionKind.EARLY_TIMEOUTS]
+    has_fewer_early = bool(gained(timing, [one.stored for one in proof.assumptions]))
+    return kinds(wider) <= kinds(proof) and not has_fewer_early and proof.certificate is None
+
+
+def _reductions_of(budget: Budget) -> Budget:
+    """A wider model needs at least the reductions of the user's question."""
+    return Budget(has_many_states=True, drops_messages=budget.drops_messages, has_many_zones=budget.has_many_zones)
+
+
+def _cost(found: Run) -> int:
+    """Return the number of states that take as long as a search."""
+    figures = found.figures
+    return 0 if figures is None else figures.states * (_STATES_PER_ZONE if figures.has_zones else 1)

@@ -1,0 +1,55 @@
+"""Turns a counterexample in which a link is cut into one in which that link stalls until the end."""
+
+from dataclasses import replace
+
+from conclave.checking.saved.replaying import replay_saved
+from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep, save, saved_step
+from conclave.checking.saved.times import saved_ticks
+from conclave.language.model import Model
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import is_wait, ticks_of
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace import Trace
+
+_CUT = "cut_link"
+
+
+def replay_as_stall(model: Model, found: Run, violation: Verdict) -> Verdict | None:
+    """Return the violation in ``model``; None if it needs the cut itself, as when a failure detector sees it."""
+    saved = save(found, violation)
+    uncut = replace(saved, steps=[step for step in saved.steps if step.rule != _CUT])
+    # Without the cut, the run goes as far as the moment at which a message on that link is due.
+    stalled = _with_stall(uncut, replay_saved(model, uncut, is_bounded=True).followed.trace)
+    verdict = None if stalled is None else replay_saved(model, stalled).verdict
+    if verdict is None or verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
+        return None
+
+    reason = f"{verdict.reason.removesuffix('.')}. This run needs a stall of {_length_of_stall(verdict.trace)}."
+    return replace(verdict, engine=violation.engine, reason=reason)
+
+
+def _with_stall(saved: SavedRun, prefix: Trace) -> SavedRun | None:
+    """Insert the stall that can begin after ``prefix``, which may end in the middle of a wait."""
+    model = prefix.model
+    timing = timing_of(model)
+    rules = {rule.name: rule for rule in model.rules if timing.stalled_by(rule)}
+    stall = next(iter(Interpreter(model).outcomes(prefix.states[-1], rules.keys())), None)
+    if stall is None:
+        return None
+
+    before = saved.steps[: len(prefix)]
+    after = saved.steps[len(prefix) :]
+    if before and is_wait(prefix.steps[-1].step):
+        wait = before.pop()
+        passed = ticks_of(prefix.steps[-1].step)
+        rest = saved_ticks(model, wait) - passed
+        before.append(SavedStep(wait.rule, {TIME: str(passed * timing.resolution)}))
+        after = [SavedStep(wait.rule, {TIME: str(rest * timing.resolution)}), *after] if rest else after
+    return replace(saved, steps=[*before, saved_step(model, rules[stall.step.rule], stall.step), *after])
+
+
+def _length_of_stall(trace: Trace) -> object:
+    timing = timing_of(trace.model)
+    start = next((k for k, taken in enumerate(trace.steps) if timing.stalled_by(taken.rule)), len(trace))
+    return sum(ticks_of(taken.step) * timing.time_taken(taken.rule) for taken in trace.steps[start:])

@@ -1,0 +1,23 @@
+"""How far a check widens its artificial limits, and for how long."""
+
+import os
+from contextlib import suppress
+
+from conclave.base.errors import UsageError
+
+FACTORS = (4, 16, 64)
+"""The limits are widened in these stages. Most of a small search goes into compiling, so doubling would cost more."""
+MAX_WIDER = 10_000
+
+WIDENING_SECONDS = "CONCLAVE_WIDENING_SECONDS"
+"""A variable of the environment. With 0, only ``--wider`` widens a limit, and no scope depends on the machine."""
+_DEFAULT_SECONDS = 2.5
+"""Ending a search takes a moment, too, and a ◐ may cost 3 s in all."""
+
+
+def default_widening_seconds() -> float:
+    text = os.environ.get(WIDENING_SECONDS) or str(_DEFAULT_SECONDS)
+    with suppress(ValueError):
+        if float(text) >= 0:
+            return float(text)
+    raise UsageError(f"{WIDENING_SECONDS} takes a number of at least 0, not {text!r}")
