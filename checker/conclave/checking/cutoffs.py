@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from conclave.checking.questions import has_default_stall, longest_stall
-from conclave.language.data.lifted_bounds import ceilings_of
+from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.data.sizes import describe_sizes
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model
@@ -40,13 +40,9 @@ def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
 
 def _of_subject(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     """The horizon, and the limits of the environment of actors and programs."""
+    ceilings = join_with_and(f"{slot} {limit}" for slot, limit in ceilings_by_slot(model).items())
     for cutoff in Checker.of(model).cutoffs(proof):
-        if cutoff.kind is CutoffKind.WITHIN and ceilings_of(model):
-            from conclave.checking.beyond.widening import describe_ceilings
-
-            yield Cutoff(CutoffKind.WITHIN, f"up to {describe_ceilings(model)}")
-        else:
-            yield cutoff
+        yield replace(cutoff, text=f"up to {ceilings}") if ceilings and cutoff.kind is CutoffKind.WITHIN else cutoff
 
 
 def _of_sizes(found: Run, proof: Verdict) -> Iterator[Cutoff]:

@@ -24,6 +24,7 @@ from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -124,7 +125,10 @@ class Trial:
         assignments = [f"{name}={model.declared_parameters[name].show(value)}" for name, value in others.items()]
         names = join_with_and(verdict.property for verdict in holding)
         verb = "holds" if len(holding) == 1 else "hold"
-        limit = " up to the horizon" if any(verdict.stated_extent.horizon for verdict in holding) else ""
+        cutoffs = dict.fromkeys(
+            one for v in holding for one in v.bounded_by if one.kind is not CutoffKind.EARLY_TIMEOUTS
+        )
+        limit = f" {describe_cutoffs(cutoffs)}" if cutoffs else ""
         if any(verdict.is_almost_sure for verdict in holding):
             limit = f" with probability 1{limit}"
         assumed = (one for verdict in holding for one in verdict.assumptions if one.kind not in _NAMED_BY_ADVICE)

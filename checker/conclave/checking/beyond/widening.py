@@ -26,7 +26,6 @@ from conclave.language.data.sizes import INITIAL_SIZE, resized
 from conclave.language.model import Model
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Run
-from conclave.semantics.traces.trace_text import join_with_and
 
 
 def widened_copies(found: Run, factor: int) -> Iterator[Model]:
@@ -34,12 +33,6 @@ def widened_copies(found: Run, factor: int) -> Iterator[Model]:
     for model in _with_movable_bounds(found):
         with suppress(ModelMistake):  # its messages may have no room
             yield resized(model, {WIDENED: factor * widening_of(model)})
-
-
-def describe_ceilings(copy: Model) -> str:
-    """Return text such as "term 12"."""
-    slots = {(number.variable, number.leaf): number.slot for number in stored_numbers(copy)}
-    return join_with_and(dict.fromkeys(f"{slots[place]} {ceiling}" for place, ceiling in ceilings_of(copy).items()))
 
 
 def rules_with_narrow_choices(copy: Model) -> list[str]:
@@ -77,4 +70,4 @@ def _with_ceilings(model: Model, bound: int | None) -> Model:
     # A longer range may be the key of a map, whose leaves then move.
     highest = {number.slot: bound or number.type.most for number in numbers}
     limited = (number for number in stored_numbers(model) if number.slot in highest)
-    return resized(model, {ceiling_name(number.variable, number.leaf): highest[number.slot] for number in limited})
+    return resized(model, {ceiling_name(one.variable, one.leaf, one.slot): highest[one.slot] for one in limited})

@@ -18,6 +18,7 @@ from conclave.checking.asking.unknown import remedy_for
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
+from conclave.checking.sizes.sizing import with_room_for_widening
 from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -150,9 +151,11 @@ class _Widening:
             from conclave.checking.beyond.widening import widened_copies
 
             copies = widened_copies(first, factor)
+        extra_stall = (factor - 1) * longest_stall(model) if has_default_stall(model) else 0
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks
-                yield with_longer_stall(copy, (factor - 1) * longest_stall(model)) if has_default_stall(model) else copy
+                wider = with_longer_stall(copy, extra_stall) if extra_stall else copy
+                yield with_room_for_widening(wider, model, factor)
 
     def _wider_proofs(self, result: Run, found: Run, names: list[str]) -> Iterator[Evidence]:
         if result.costs or result.chances:  # these figures are about the first limits

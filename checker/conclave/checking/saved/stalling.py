@@ -1,7 +1,10 @@
 """Turns a counterexample in which a link is cut into one in which that link stalls until the end."""
 
 from dataclasses import replace
+from math import ceil
 
+from conclave.base.exact import Time
+from conclave.checking.questions import longest_stall
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep, save, saved_step
 from conclave.checking.saved.times import saved_ticks
@@ -25,8 +28,9 @@ def replay_as_stall(model: Model, found: Run, violation: Verdict) -> Verdict | N
     if verdict is None or verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
         return None
 
-    reason = f"{verdict.reason.removesuffix('.')}. This run needs a stall of {_length_of_stall(verdict.trace)}."
-    return replace(verdict, engine=violation.engine, reason=reason)
+    length = _length_of_stall(verdict.trace)
+    reason = f"{verdict.reason.removesuffix('.')}. This run needs a stall of {length}."
+    return replace(verdict, engine=violation.engine, reason=reason, widening=ceil(length / longest_stall(model)) or 1)
 
 
 def _with_stall(saved: SavedRun, prefix: Trace) -> SavedRun | None:
@@ -49,7 +53,7 @@ def _with_stall(saved: SavedRun, prefix: Trace) -> SavedRun | None:
     return replace(saved, steps=[*before, saved_step(model, rules[stall.step.rule], stall.step), *after])
 
 
-def _length_of_stall(trace: Trace) -> object:
+def _length_of_stall(trace: Trace) -> Time:
     timing = timing_of(trace.model)
     start = next((k for k, taken in enumerate(trace.steps) if timing.stalled_by(taken.rule)), len(trace))
     return sum(ticks_of(taken.step) * timing.time_taken(taken.rule) for taken in trace.steps[start:])

@@ -17,6 +17,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import stop_with_remedy
+from conclave.checking.questions import has_default_stall
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, with_room_for_nodes, with_sampled_sizes
 from conclave.language.data.domains import Domain, is_unbounded
@@ -35,6 +36,7 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -94,6 +96,21 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     verdict = result.verdict(NO_MODEL_ERROR.name)
     caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
     return result.model, caveat
+
+
+def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
+    """Guess the sizes of a copy whose limits are ``factor`` times as wide. Each overflow would cost a compilation."""
+    sizes = _values(original)
+    backlog = backlog_of_stalls(original) if has_default_stall(original) else {}
+    guesses = {name: min(factor * length, MAX_CAPACITY) for name, length in backlog.items() if name in sizes}
+    if INT_SIZE in sizes:
+        guesses[INT_SIZE] = factor * sizes[INT_SIZE]
+
+    with suppress(ModelMistake):  # a message has only so many bits
+        return resized(
+            copy, {name: max(guesses[name], size) for name, size in _values(copy).items() if name in guesses}
+        )
+    return copy
 
 
 def suggest_sizes(request: Request, result: Run) -> Run:
@@ -183,7 +200,8 @@ class _SizeSearch:
         if directory:
             from conclave.engines.search.persistence import checkpoint_sizes
 
-            kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in _values(model)}
+            names = {*_values(model), EXTRA_STALL}  # version 0.10.0 may have chosen a longer stall
+            kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in names}
             if kept:
                 model = resized(model, kept)
         return self._search_or_equalize(model)

@@ -6,7 +6,7 @@ distance from the lowest, so a bound limits their spread.
 These marks are sizes, so that copies and serialized traces keep them.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from conclave.language.data.sizes import SIZES, all_declarations, size_overrides
@@ -86,18 +86,25 @@ def widening_of(model: Any) -> int:
     return size_overrides(model).get(WIDENED, 1)
 
 
-def ceiling_name(variable: str, leaf: int) -> str:
-    return f"{_CEILING}{variable} {leaf}"
+def ceiling_name(variable: str, leaf: int, slot: str) -> str:
+    return f"{_CEILING}{variable} {leaf} {slot}"
 
 
 def ceilings_of(model: Any) -> dict[tuple[str, int], int]:
     """Return a limit for some leaves of variables. A step ignores ``within`` if it starts within all of them."""
-    ceilings = {}
+    return {(variable, int(leaf)): limit for variable, leaf, _, limit in _ceilings(model)}
+
+
+def ceilings_by_slot(model: Any) -> dict[str, int]:
+    """Return the same limits by the names that the author knows."""
+    return {slot: limit for _, _, slot, limit in _ceilings(model)}
+
+
+def _ceilings(model: Any) -> Iterator[tuple[str, str, str, int]]:
     for name, bound in size_overrides(model).items() if is_widened(model) else ():
         if name.startswith(_CEILING):
-            variable, leaf = name.removeprefix(_CEILING).split()
-            ceilings[variable, int(leaf)] = bound * widening_of(model)
-    return ceilings
+            variable, leaf, slot = name.removeprefix(_CEILING).split()
+            yield variable, leaf, slot, bound * widening_of(model)
 
 
 def ignores_bounds(model: Any) -> bool:

@@ -36,9 +36,10 @@ def covers(verdict: Verdict, known: Sequence[Verdict] = ()) -> bool:
 
 
 def describe_limits(verdict: Verdict, known: Sequence[Verdict]) -> Iterator[str]:
-    """Yield a phrase for each limit that no other proof has lifted. That of timing only repeats the assumptions."""
+    """Yield a phrase for each limit that no other proof has lifted, unless the assumptions or the cutoffs name it."""
     for limit in verdict.limits:
-        if limit.kind is not LimitKind.TIMING and not (verdict.is_proof and is_lifted(limit, verdict, known)):
+        is_named = limit.kind is LimitKind.TIMING or (verdict.is_proof and limit.kind is not LimitKind.MODEL_ERRORS)
+        if not is_named and not (verdict.is_proof and is_lifted(limit, verdict, known)):
             yield f"up to the horizon: {limit.text}" if limit.is_horizon else f"only {limit.text}"
 
 
