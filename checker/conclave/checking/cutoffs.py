@@ -81,9 +81,6 @@ def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/timed-runs.md``."""
     timing = timing_of(model)
-    tick = timing.resolution
     has_drift = timing.has_durations and isinstance(model, Clocks) and model.drift
-    if has_drift and model.parameters[RESOLUTION] == AUTOMATIC:
-        yield Cutoff(CutoffKind.RESOLUTION, f"for drift in steps of {tick}")
-    if proof.skips_near_ties:
-        yield Cutoff(CutoffKind.RESOLUTION, f"if timers that miss a tie by less than {tick} count as tied")
+    if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):
+        yield Cutoff(CutoffKind.RESOLUTION, f"in ticks of {timing.resolution}")

@@ -22,6 +22,7 @@ class CutoffKind(Enum):
 
 
 HORIZON_KINDS = frozenset({CutoffKind.WITHIN, CutoffKind.SPREAD, CutoffKind.LAST_TICK})
+_WHILE = "while "
 
 
 @dataclass(frozen=True)
@@ -42,5 +43,11 @@ class Cutoff:
 
 def describe_cutoffs(cutoffs: Iterable[Cutoff]) -> str:
     """Return text such as "up to term 12, and for stalls up to 2110"."""
-    *others, last = (cutoff.text for cutoff in cutoffs)
+    phrases: list[str] = []
+    for text in (cutoff.text for cutoff in cutoffs):
+        if phrases and phrases[-1].startswith(_WHILE) and text.startswith(_WHILE):
+            phrases[-1] += f" and {text.removeprefix(_WHILE)}"
+        else:
+            phrases.append(text)
+    *others, last = phrases
     return f"{', '.join(others)}, and {last}" if others else last
