@@ -125,9 +125,8 @@ class Trial:
         assignments = [f"{name}={model.declared_parameters[name].show(value)}" for name, value in others.items()]
         names = join_with_and(verdict.property for verdict in holding)
         verb = "holds" if len(holding) == 1 else "hold"
-        cutoffs = dict.fromkeys(
-            one for v in holding for one in v.bounded_by if one.kind is not CutoffKind.EARLY_TIMEOUTS
-        )
+        cutoffs = [*dict.fromkeys(cutoff for verdict in holding for cutoff in verdict.bounded_by)]
+        cutoffs = [cutoff for cutoff in cutoffs if cutoff.kind is not CutoffKind.EARLY_TIMEOUTS]  # they are assigned
         limit = f" {describe_cutoffs(cutoffs)}" if cutoffs else ""
         if any(verdict.is_almost_sure for verdict in holding):
             limit = f" with probability 1{limit}"

@@ -106,10 +106,9 @@ def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
     if INT_SIZE in sizes:
         guesses[INT_SIZE] = factor * sizes[INT_SIZE]
 
+    larger = {name: guesses[name] for name, size in _values(copy).items() if guesses.get(name, 0) > size}
     with suppress(ModelMistake):  # a message has only so many bits
-        return resized(
-            copy, {name: max(guesses[name], size) for name, size in _values(copy).items() if name in guesses}
-        )
+        return resized(copy, larger)
     return copy
 
 
