@@ -6,7 +6,7 @@ The blocks of a page are taken in order, in an empty directory:
 * a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last Python file that was written;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
-* those in ``console`` may find something, and must print what is shown (``...``: and more);
+* those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);
 * in the tutorial, the commands within sentences are run, too, and may find something;
 * ``<!-- not run: why -->`` before a block skips it, and ``<!-- run with --full -->`` leaves it to that option.
 
@@ -158,9 +158,10 @@ class Reader:
             command, _, shown = part.partition("\n")
             printed, end = "\n" + _compact(self._command(command, EXIT_OK, EXIT_FAILED, EXIT_USAGE)), 1
             for piece in re.split(r"^\.\.\.\n", shown, flags=re.M):
-                found = printed.find("\n" + _compact(piece), end - 1)
-                assert found >= 0, f"$ {command}\nprints no\n{piece}\nbut\n{printed}"
-                end = found + 1 + len(_compact(piece))
+                pattern = re.escape("\n" + _compact(piece)).replace(re.escape(" ...\n"), r".*\n(?: {6,}.*\n)*")
+                found = re.compile(pattern).search(printed, end - 1)
+                assert found, f"$ {command}\nprints no\n{piece}\nbut\n{printed}"
+                end = found.end()
 
     def _command(self, line: str, *expected: int) -> str:
         """What a command prints, which is to end with one of these exit statuses."""

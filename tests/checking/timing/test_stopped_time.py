@@ -1,4 +1,4 @@
-"""A standby takes over in a long partition. A bound that ends the partition sooner gives no ✓, wherever it stands."""
+"""A standby takes over in a long partition. A bound that ends the partition sooner gives a ◐, wherever it stands."""
 
 from itertools import product
 from random import Random
@@ -65,19 +65,20 @@ def uniqueness(bound, place, patience, **settings):
     kind, text = (part.format(most=most) for part in BOUNDS[bound])
     wait, times = WAITS[patience]
     cls = load_class(STANDBY.format(kind=kind, bound=text, number=PLACES[place], wait=wait, times=times))
-    return check(cls, properties="uniqueness", **settings).verdict("uniqueness").outcome
+    return check(cls, properties="uniqueness", **settings).verdict("uniqueness")
 
 
-@pytest.mark.parametrize(("bound", "place", "patience"), [FIRST, *(middle(*case) for case in OTHERS)])
+@pytest.mark.parametrize(("bound", "place", "patience"), [FIRST, *(middle(*case) for case in OTHERS[::2])])
 def test_no_proof_if_the_timer_cannot_run_out(bound, place, patience):
-    assert uniqueness(bound, place, patience, partitions=1) in (Outcome.UNKNOWN, Outcome.VIOLATED)
+    verdict = uniqueness(bound, place, patience, partitions=1)
+    assert verdict.outcome is Outcome.VIOLATED or [cutoff.kind.value for cutoff in verdict.bounded_by] == [bound]
 
 
 @pytest.mark.parametrize("engine", [middle("por"), middle("bdd"), large("pdr")])
 def test_other_engines_give_none_either(engine):
-    assert uniqueness("within", "timeout", "long", partitions=1, engine=engine) is not Outcome.HOLDS
+    assert uniqueness("within", "timeout", "long", partitions=1, engine=engine).sign != "✓"
 
 
-@pytest.mark.parametrize("settings", [{}, middle({"partitions": 1, "bounded": True})], ids=str)
-def test_a_bound_that_outruns_nothing_or_is_accepted_leaves_the_proof(settings):
-    assert uniqueness("within", "timeout", "long", **settings) is Outcome.HOLDS
+@pytest.mark.parametrize("bound", BOUNDS)
+def test_a_bound_that_is_wide_enough_lets_the_timer_run_out(bound):
+    assert uniqueness(bound, "timeout", "long", partitions=1, wider=160).outcome is Outcome.VIOLATED

@@ -11,7 +11,6 @@ from conclave import check
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.questions import with_default_stall
 from conclave.language.parameter_text import parameters_from_table, parse_parameters, shown_parameters
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.suites.grid import parse_ranges
@@ -128,12 +127,6 @@ def test_a_suite_compares_decimal_assumptions():
 def test_a_variable_may_hold_the_back_off(load, after, first, parameters, time):
     cls = load(after=f"lambda m, i: {after}", first=first, then="min(2 * self.wait[i], 1500)")
     assert failover(cls, **parameters) == time
-
-
-def test_the_default_stall_outlasts_a_stored_back_off_and_its_longest_wait(load):
-    network = "net = Network(Election.Node, carries=None)"
-    cls = load(after="lambda m, i: m.wait[i]", first=2000, then="2 * self.wait[i]", member=network)
-    assert timing_of(with_default_stall(cls(n=2))).longest_stall > 14_000 + 8000
 
 
 RENEWAL = """\

@@ -1,0 +1,115 @@
+"""A standby waits k periods, however it counts them. The default stall is shorter, and a longer one gives two leaders."""
+
+from dataclasses import replace
+
+import pytest
+
+from conclave import check
+from conclave.checking.run_engine import run_engine
+from conclave.checking.saved.replaying import replay_saved
+from conclave.checking.saved.saved_run import save
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
+from tests.language.snippets import load_class
+from tests.random_cases import middle
+
+pytestmark = pytest.mark.soundness
+
+STANDBY = """
+from conclave import *
+
+class Standby(Election):
+    n = Param(2)
+    leads = Map(Election.Node, bool, initial=[True, False])
+    count = Var({kind})
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after={period})
+    def period(self, i):
+        if i == 0:
+            self.net.send(0, 1, None)
+        elif not self.leads[1]:
+            {tick}
+
+    def miss(self):
+        {miss}
+        self.leads[1] = {is_over}
+
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        {reset}
+
+    def is_leader(self, i):
+        return self.leads[i]
+{more}
+"""
+COUNTS = {
+    "up": ("int", "self.count += 1", "self.count >= {k}", "self.count = 0"),
+    "exactly": ("int", "self.count += 1", "self.count == {k}", "self.count = 0"),
+    "down": ("Range({k} + 1), initial={k}", "self.count -= 1", "self.count == 0", "self.count = {k}"),
+    "time": ("int", "self.count += 7", "self.count >= 7 * {k}", "self.count = 0"),
+    "modulo": ("Range({k})", "self.count = (self.count + 1) % {k}", "self.count == 0", "self.count = 0"),
+    "flags": ("Set(Range({k}))", "self.count.add(len(self.count))", "len(self.count) == {k}", "self.count.clear()"),
+    "queue": ("Fifo(bool)", "self.count.append(True)", "len(self.count) == {k}", "self.count.clear()"),
+}
+POLLS = """
+    store = Party("store")
+    calls = Network(Election.Node, store, carries=None)
+
+    @receive(calls, at=store)
+    def answer(self, s, sender, message):
+        self.calls.send(s, sender, None)
+
+    @receive(calls)
+    def on_answer(self, i, sender, message):
+        if not self.leads[1]:
+            self.miss()
+"""
+SETTINGS = {"alone": ("self.miss()", ""), "answers": ("self.calls.send(1, self.store, None)", POLLS)}
+
+
+def standby(count, setting, k, period):
+    kind, miss, is_over, reset = (part.format(k=k) for part in COUNTS[count])
+    tick, more = SETTINGS[setting]
+    parts = {"kind": kind, "miss": miss, "is_over": is_over, "reset": reset, "tick": tick, "more": more}
+    return load_class(STANDBY.format(period=period, **parts))
+
+
+def assert_replays(cls, result, **parameters):
+    saved = save(result, result.violated["uniqueness"])
+    assert replay_saved(cls(**parameters), saved).verdict.outcome is Outcome.VIOLATED
+
+
+@pytest.mark.parametrize(
+    ("parameters", "limit"),
+    [({}, "for stalls up to 200"), ({"slow_links": 0, "pauses": 1}, "for pauses up to 200")],
+    ids=["stall", "pause"],
+)
+def test_the_default_stall_is_the_sum_of_the_timeouts_and_a_tick(parameters, limit):
+    verdict = check(standby("up", "alone", 6, 100), properties="uniqueness", **parameters).verdict("uniqueness")
+    assert (verdict.sign, verdict.qualifier) == ("◐", f" {limit}")
+
+
+def test_a_stall_that_is_given_is_no_limit():
+    assert check(standby("up", "alone", 6, 100), properties="uniqueness", longest_stall=200).bounded == {}
+
+
+@pytest.mark.parametrize("fault", [{}, middle({"slow_links": 0, "pauses": 1})], ids=str)
+@pytest.mark.parametrize("count", ["down", middle("flags"), middle("queue")])
+def test_the_standby_takes_over_in_a_longer_stall(count, fault):
+    cls = standby(count, "answers", 6, 100)
+    assert_replays(cls, check(cls, properties="uniqueness", wider=4, **fault), **fault)
+
+
+@pytest.mark.parametrize(("count", "period"), [("up", 100), middle("modulo", 100), middle("time", 0.5)])
+def test_a_silent_link_finds_what_no_stage_reaches(count, period):
+    """The stall begins with a heartbeat, and the standby may count a miss in the same instant, before the last arrives."""
+    cls = standby(count, "alone", 140, period)  # the last stage has 64 times 2 periods
+    request = Request(cls(), properties=["uniqueness"], widening_seconds=600)
+    result = run_engine(request)
+    verdict = result.violated["uniqueness"]
+    assert [step.rule.name for step in verdict.trace if step.rule.name in ("slow_link", "cut_link")] == ["slow_link"]
+    needed = float(verdict.reason.rpartition("needs a stall of ")[2].removesuffix("."))
+    assert 138 * period <= needed <= 140 * period
+    assert_replays(cls, result)
+    assert run_engine(replace(request, widening_seconds=0)).verdict("uniqueness").sign == "◐"
