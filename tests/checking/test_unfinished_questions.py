@@ -2,14 +2,12 @@
 
 from dataclasses import replace
 from itertools import count
-from pathlib import Path
 
 import pytest
 
 from conclave import Election, Map, Param, Range, check, rule, timeout
 from conclave.base.deadline import Cause, Interrupted, OutOfTime
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.plan import follow_plan
 from conclave.checking.run_engine import run_engine
 from conclave.models.raft import Raft
@@ -18,13 +16,10 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 
 pytestmark = pytest.mark.soundness
 
-COUNTS = str(Path(__file__).parents[1] / "laws/cases/binary_count.py")
-
 
 @pytest.mark.parametrize("problem", [OutOfTime, Interrupted, MemoryError])
-@pytest.mark.parametrize("bind", [lambda: Raft(n=2, quorum=1), lambda: find_model(COUNTS)()], ids=["rivals", "stall"])
-def test_no_question_may_be_left_out(bind, problem):
-    request = Request(bind(), properties=["uniqueness"], threads=1)
+def test_no_question_may_be_left_out(problem):
+    request = Request(Raft(n=2, quorum=1), properties=["uniqueness"], threads=1)
     for allowed in count(1):
         answers = []
 

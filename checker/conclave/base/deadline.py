@@ -93,6 +93,8 @@ class Deadline:
     """While the result is true, the time is over. Each reading asks it, so it must have no side effects."""
     is_cancelled: bool = False
     """Set this, from any thread, if the result is not needed any more: it ends the time at once."""
+    has_grace: bool = True
+    """Whether a short test that a verdict needs may still begin when the time is up."""
     run_scheduler: Callable[[], None] = _no_scheduler
     """Attends to the workers beside this work: takes their answers, and resumes, pauses or stops them."""
 

@@ -1,6 +1,6 @@
 """How a question gets its verdicts: all that happens between a model's name and the engines, and back.
 
-Start with ``decision.py``, which says what a ✓ needs, and ``plan.py``, which lists the questions of a check.
+Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, which lists the questions of a check.
 ``run_engine.py`` is the entry point. A check goes this way:
 
 1. ``loading/`` finds the model. ``questions.py`` says which timing its parameters stand for.
@@ -8,7 +8,7 @@ Start with ``decision.py``, which says what a ✓ needs, and ``plan.py``, which 
    ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``asking/`` and ``lifted/``.
    They yield evidence (``evidence.py``), as do ``timing/``, ``knowledge/`` and ``hints/``.
-4. ``decision.py`` turns the answer and the evidence into verdicts.
+4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of each ◐.
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
 
@@ -16,6 +16,7 @@ Start with ``decision.py``, which says what a ✓ needs, and ``plan.py``, which 
 
 A slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
+* It decides how far the limits of a ◐ are widened, and so whether a violation beyond the first ones is found.
 * A search is looked at between slices of time, so a further search that ends within a slice of its limit on the states
   may count or not. That may change the scope of a *holds*: its horizon or its early timeouts.
 * It decides when symmetry is proved, which lowers those counts.

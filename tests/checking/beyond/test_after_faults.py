@@ -93,9 +93,9 @@ def test_probability_1_is_the_same_with_a_bound_and_with_a_counter(goes_on, expe
     assert recovery_by_draws(goes_on).outcome is expected
 
 
-def test_nothing_holds_that_the_counted_copy_refutes(monkeypatch):
+def test_nothing_is_proved_that_the_counted_copy_refutes(monkeypatch):
     monkeypatch.setattr(Findings, "_confirmed", lambda *_: None)
     source = DRAWS.format(term="Var(int)", bound="within(self.term < 3)", goes_on="True")
     in_every_run = define(source.replace('with_probability_1("recovery", besides=())', '("recovery",)'))["Draws"]
     verdict = check(in_every_run, n=2, engine="explorer").verdict("recovery")
-    assert verdict.outcome is Outcome.UNKNOWN and "if term is a Counter" in verdict.reason
+    assert verdict.outcome is Outcome.UNKNOWN and "ends at the horizon" in verdict.reason

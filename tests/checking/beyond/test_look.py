@@ -208,10 +208,9 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
         {"term": "Range(4)", "declaration": "used = Map(Term, bool)", "statement": "self.used[self.highest] = True"},
     ],
 )
-def test_a_loop_without_a_proof_is_unknown(draft, blanks):
+def test_a_loop_without_a_proof_refutes_nothing(draft, blanks):
     verdict = verdict_of(draft(DUEL, **blanks), "termination")
-    assert (verdict.outcome, verdict.beyond) == (UNKNOWN, "highest < 3")
-    assert "can be repeated" in verdict.trace.remark
+    assert (verdict.sign, verdict.qualifier) == ("◐", " while highest < 3")
 
 
 @pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
@@ -239,7 +238,7 @@ def test_a_certificate_is_deleted_only_if_the_look_refutes_its_verdict(draft, tm
     model = draft(CLIMB, term="Range(4)", claim="self.term[0] < 5")
     result = run_engine(Request(model, properties=["claim"], options={"certificate": path}), "induction")
     verdict = result.verdict("claim")
-    assert (verdict.outcome, verdict.certificate) == (Outcome.UNKNOWN if is_late else VIOLATED, None)
+    assert (verdict.outcome, verdict.certificate) == ((Outcome.HOLDS, path) if is_late else (VIOLATED, None))
     assert path.exists() == is_late
 
 

@@ -1,7 +1,7 @@
 """What a verdict says if the runs beyond the horizon cannot be taken."""
 
 from conclave import Model, Var, check, invariant, rule, within
-from conclave.base.deadline import Cause, OutOfTime
+from conclave.base.deadline import OutOfTime
 from conclave.checking.beyond import look
 
 
@@ -24,9 +24,10 @@ def test_a_note_says_that_no_run_was_tried(monkeypatch):
     assert any(note.startswith("no run beyond the horizon") for note in check(Climb).notes)
 
 
-def test_nothing_holds_if_their_time_runs_out(monkeypatch):
+def test_the_bounded_proof_stands_if_their_time_runs_out(monkeypatch):
     def run_out(*_):
         raise OutOfTime
 
     monkeypatch.setattr(look, "look_beyond", run_out)
-    assert check(Climb).verdict("low").cause is Cause.TIME
+    result = check(Climb)
+    assert result.verdict("low").sign == "◐" and result.is_cut_short

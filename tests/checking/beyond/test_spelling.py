@@ -99,8 +99,7 @@ def outcome(model, name, **options):
 def test_a_range_that_ends_with_the_bound_refutes_nothing(case, number, bound):
     name, blanks = case
     assert outcome(draft(number, bound, 8, **blanks), name, bounded=True) is Outcome.HOLDS
-    expected = Outcome.UNKNOWN if number == LITERAL else Outcome.HOLDS
-    assert outcome(draft(number, bound, **blanks), name) is expected
+    assert outcome(draft(number, bound, **blanks), name) is Outcome.HOLDS
 
 
 @pytest.mark.parametrize(("case", "number", "bound"), some([*product(REAL, [LITERAL, *NAMES], BOUNDS)], 6))
@@ -136,9 +135,9 @@ def test_a_derived_constant_grows_with_the_bound_and_is_restored():
 
 
 @pytest.mark.parametrize("number", some(NAMES, 2))
-def test_a_number_of_the_algorithm_excuses_no_run(number):
+def test_a_run_that_may_rely_on_the_number_of_a_bound_leaves_the_bounded_proof(number):
     model = draft(number, claim="self.term != 5", counts="(self.term > 0 or $ == 2)")
-    assert outcome(model, "claim") is Outcome.UNKNOWN
+    assert check(model, properties=["claim"], engine="explorer").verdict("claim").sign == "◐"
 
 
 @pytest.mark.parametrize("bound", BOUNDS[:4])

@@ -98,10 +98,9 @@ def test_a_parameter_that_tightens_a_bound_keeps_its_value(bound, is_fine, outco
 
 
 @pytest.mark.parametrize("shape", ["bad state", pytest.param("bad prefix", marks=pytest.mark.middle)])
-def test_a_spurious_violation_hides_no_later_one_of_the_same_run(shape):
+def test_a_spurious_violation_that_hides_a_later_one_leaves_no_proof(shape):
     verdict = clock_verdict(shape, "self.now <= self.end and self.now != 6")
-    assert verdict.outcome is Outcome.UNKNOWN
-    assert "end=10" in verdict.reason
+    assert verdict.sign == "◐"
 
 
 BALLOTS = """
@@ -140,10 +139,11 @@ class Ballots(Election):
 
 @pytest.mark.parametrize("broken_way", [0, 3, -1])
 @pytest.mark.parametrize("name", ["termination", "no stuck state"])
-def test_a_run_that_lacks_ballots_hides_none_that_is_stuck(name, broken_way):
+def test_a_run_that_lacks_ballots_neither_refutes_nor_proves(name, broken_way):
     model = define(BALLOTS.format(broken_way=broken_way))["Ballots"]
     verdict = check(model, properties=[name], engine="explorer").verdict(name)
-    assert (verdict.outcome is Outcome.HOLDS) == (broken_way < 0)
+    is_in_doubt = name == "termination" and broken_way >= 0  # the bounded search itself has runs without progress
+    assert verdict.sign in ("?✗" if is_in_doubt else "◐")
 
 
 RARE = """

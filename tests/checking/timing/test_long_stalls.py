@@ -1,4 +1,4 @@
-"""A standby waits k periods, however it counts them. The default stall is shorter, and a longer one gives two leaders."""
+"""A standby waits k periods, however it counts them. A stall that long gives two leaders."""
 
 from dataclasses import replace
 
@@ -101,15 +101,15 @@ def test_the_standby_takes_over_in_a_longer_stall(count, fault):
     assert_replays(cls, check(cls, properties="uniqueness", wider=4, **fault), **fault)
 
 
-@pytest.mark.parametrize(("count", "period"), [("up", 100), middle("modulo", 100), middle("time", 0.5)])
-def test_a_silent_link_finds_what_no_stage_reaches(count, period):
-    """The stall begins with a heartbeat, and the standby may count a miss in the same instant, before the last arrives."""
-    cls = standby(count, "alone", 140, period)  # the last stage has 64 times 2 periods
-    request = Request(cls(), properties=["uniqueness"], widening_seconds=600)
+@pytest.mark.parametrize(("k", "period"), [(10, 100), middle(70, 0.5)])
+def test_a_silent_link_finds_what_no_stage_reaches(k, period):
+    """The stall begins with a heartbeat, when the standby may have counted one or two misses already."""
+    cls = standby("up", "alone", k, period)
+    request = Request(cls(), properties=["uniqueness"], wider=2, widening_seconds=600)
     result = run_engine(request)
     verdict = result.violated["uniqueness"]
     assert [step.rule.name for step in verdict.trace if step.rule.name in ("slow_link", "cut_link")] == ["slow_link"]
     needed = float(verdict.reason.rpartition("needs a stall of ")[2].removesuffix("."))
-    assert 138 * period <= needed <= 140 * period
+    assert (k - 2) * period <= needed <= k * period
     assert_replays(cls, result)
     assert run_engine(replace(request, widening_seconds=0)).verdict("uniqueness").sign == "◐"

@@ -50,7 +50,8 @@ def as_search(request: Request) -> Request:
 
 def budget_for_widening(request: Request) -> Deadline:
     remaining = request.deadline.remaining
-    return Deadline(request.widening_seconds if remaining is None else min(request.widening_seconds, remaining))
+    seconds = request.widening_seconds if remaining is None else min(request.widening_seconds, remaining)
+    return Deadline(seconds, has_grace=False)
 
 
 def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:
@@ -60,6 +61,8 @@ def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:
 
 def with_grace(deadline: Deadline) -> Deadline:
     """All tests after the time limit share one grace."""
+    if not deadline.has_grace:
+        return deadline
     remaining = deadline.remaining
     overdue = 0.0 if deadline.seconds is None else max(deadline.elapsed - deadline.seconds, 0.0)
     return Deadline(None if remaining is None else max(remaining + GRACE_SECONDS - overdue, 0.0))

@@ -1,4 +1,4 @@
-"""Looks beyond the horizon, before a property is said to hold up to it.
+"""Looks beyond the horizon, to refute or prove a property that holds up to it.
 
 The *horizon* is the states in which a bound (``within``) cuts off a step. A bug may lie just behind it, or in a loop
 in which terms grow forever, so such verdicts are tested on two copies of the model:
@@ -9,7 +9,7 @@ in which terms grow forever, so such verdicts are tested on two copies of the mo
   on which ``bad_states.py``, ``bad_prefixes.py`` and ``loops.py`` look for violations that are not spurious
   (``wider_bounds.py``). ``findings.py`` confirms and words what they find.
 
-``widening.py`` makes a third kind of copy, with a more distant horizon, for ``further/wider_horizons.py``.
+``widening.py`` makes a third kind of copy, with a more distant horizon, for ``further/wider_limits.py``.
 
 Start with ``revision.py``, the entry point, then read ``look.py``.
 """

@@ -2,6 +2,7 @@
 
 The searches have ruled out spurious runs (``wider_bounds.py``). The new verdict names the bound that the run passes.
 It is *unknown* if a loop repeats without a proof, or if the run may be due to the end of a range.
+Such an *unknown* replaces no proof.
 """
 
 from contextlib import suppress

@@ -1,4 +1,4 @@
-"""Tests each "holds up to the horizon" on runs of the lifted model, which ignores its bounds.
+"""Tests each proof up to a horizon on runs of the lifted model, which ignores its bounds.
 
 ``look_beyond`` first repeats the counterexamples of the counted model. It then shares a fixed amount of work between
 random walks, which are checked for bad states and prefixes, and the searches for loops (``loops.py``). Fair runs
@@ -50,7 +50,7 @@ from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state, has_within
 
-# Too little work leaves a "holds up to the horizon" that a walk would have refuted, and too much slows down every check
+# Too little work leaves a ◐ that a walk would have refuted, and too much slows down every check
 # with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.
 
 _WORK = 20_000

@@ -28,6 +28,7 @@ from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_qu
 from conclave.checking.timing.assumptions import notes_on_first_budget, rests_on_timing
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
@@ -72,6 +73,8 @@ def more_early_timeouts(check: Check) -> Iterator[Evidence]:
     yield from notes_on_first_budget(check.result)
     if further_questions(check.request.model, check.request.is_bounded):
         yield from _Search(check).evidence()
+    elif has_unstated_budget(check.request.model):
+        yield from _Search(check).as_demanded()
 
 
 def _witnesses(request: Request) -> set[str]:
@@ -137,7 +140,7 @@ class _Search:
             yield from self._take(question, searches[question.budget])
 
         if not any(found.interrupted for found in searches.values()):
-            yield from self._as_demanded()
+            yield from self.as_demanded()
 
         if complete := [budget for budget, found in searches.items() if found.is_complete]:
             yield Unreached(searches[UNLIMITED if UNLIMITED in complete else max(complete)].unreached)
@@ -167,7 +170,7 @@ class _Search:
         reason = f"{runs} reaches such a state, but one with more may; give early_timeouts="
         return Doubt(names, Stop(Cause.INCONCLUSIVE, reason))
 
-    def _as_demanded(self) -> Iterator[Evidence]:
+    def as_demanded(self) -> Iterator[Evidence]:
         """With ``--wider K``, each proof has to cover K early timeouts, however many states that takes."""
         request = self._request
         least = max(request.wider, request.least_early_timeouts)

@@ -37,7 +37,7 @@ def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
 
     def keep(compiled: CompiledSteps) -> None:
         other = compiled.model
-        if {COUNTED, LIFTED} & size_overrides(other).keys():
+        if {COUNTED, LIFTED} & (size_overrides(other).keys() - size_overrides(model).keys()):
             return
         if type(other) is type(model) and {**other.parameters, SIZES: None} == {**model.parameters, SIZES: None}:
             latest[:] = [compiled]

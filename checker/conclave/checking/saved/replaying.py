@@ -27,7 +27,7 @@ from conclave.checking.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.checking.saved.times import saved_ticks, with_common_tick
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
-from conclave.language.data.sizes import INFINITE_SIZE, Overflow, resized
+from conclave.language.data.sizes import INFINITE_SIZE, INT_SIZE, Overflow, resized
 from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
@@ -119,9 +119,9 @@ def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
 
 
 def _with_room(model: Model, overflow: Overflow) -> Model:
-    """A long stall fills its link by one message after the other, so leave room for more."""
+    """A long stall fills its link, and raises a count, by one after the other. So leave room for more."""
     name = overflow.size.name
-    if name in timing_of(model).links:
+    if name == INT_SIZE or name in timing_of(model).links:
         with suppress(ModelMistake):
             return resized(model, {name: 2 * overflow.needed})
     return resized(model, {name: overflow.needed})

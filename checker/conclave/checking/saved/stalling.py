@@ -9,8 +9,9 @@ from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep, save, saved_step
 from conclave.checking.saved.times import saved_ticks
 from conclave.language.model import Model
+from conclave.language.rules import Pace
 from conclave.language.timeouts.timing import timing_of
-from conclave.language.timeouts.waits import is_wait, ticks_of
+from conclave.language.timeouts.waits import ticks_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -44,7 +45,7 @@ def _with_stall(saved: SavedRun, prefix: Trace) -> SavedRun | None:
 
     before = saved.steps[: len(prefix)]
     after = saved.steps[len(prefix) :]
-    if before and is_wait(prefix.steps[-1].step):
+    if before and prefix.steps[-1].rule.timing is Pace.TICK and TIME in before[-1].arguments:
         wait = before.pop()
         passed = ticks_of(prefix.steps[-1].step)
         rest = saved_ticks(model, wait) - passed
