@@ -9,12 +9,8 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   clocks, randomness and I/O. ``snapshot.py`` and ``frames.py`` identify the state after it.
 * The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
-  counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass,
-  ``stopped_time.py`` that no bound stops it too soon, and ``horizon.py`` that the last tick is late enough.
-  The last two ask ``silence.py`` what an actor does if it hears nothing for long, and ``counts.py`` which of the
-  numbers in its states (``quantities.py``) still change. For terms and times (``times.py``), they ask
-  ``thresholds.py``: ``comparisons.py`` records what the steps compare, and ``approaches.py`` what comes closer.
-  ``jumps.py`` finds further thresholds by trial.
+  counterexample. Before "holds", ``audit.py`` tests for hidden state, ``timelock.py`` that time can pass, and
+  ``horizon.py`` that the last tick lies beyond the ``durations.py``. ``cutoffs.py`` names the limits of a ◐.
 * Diagnostics: ``shared_data.py``, ``growth.py``, ``unreached.py`` and ``dead_handlers.py``.
 * ``conclave serve``: ``host.py`` runs an actor on a real network, and ``wire.py`` encodes its messages and its disk.
 """

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar, cast
 
@@ -30,6 +30,8 @@ _MAX_NODES = math.isqrt(MAX_LEAVES)
 """Each pair of nodes has a link, which is part of the state."""
 _ORIGIN = "__origin__"
 _BINDER = "__binder__"
+_WIDENED = "__widened__"
+"""An argument beside the parameters; see ``ActorConfig.is_widened``."""
 
 System = TypeVar("System", bound=ActorSystem)
 
@@ -54,15 +56,17 @@ class _ActorModelMeta(type):
 
     def __call__(cls: Any, **parameters: Any) -> Any:
         origin = origin_of(cls)
+        is_bound = cls is not origin.root
+        is_widened = parameters.pop(_WIDENED, is_bound and cls._tables.behavior.config.is_widened)
         given = {name: value for name, value in parameters.items() if name != SIZES}
         values = _parameter_values(cls, parameters)
 
         # A bound model's class is called again for larger sizes. The steps that it has taken stay valid.
-        if cls is not origin.root and values == cls._constants.parameters:
+        if is_bound and values == cls._constants.parameters:
             binder = getattr(cls, _BINDER)
             numbering = cls._tables.numbering
         else:
-            config = config_of(origin.actor_class, values, predicate_mistakes)
+            config = replace(config_of(origin.actor_class, values, predicate_mistakes), is_widened=is_widened)
             binder = origin.binder_for(config)
             numbering = _numbering_of(binder, binder.new_behavior(config, _may_crash(config)))
         return _bind(origin, binder, numbering, values, given=given, sizes=parameters.get(SIZES) or {})
@@ -83,8 +87,16 @@ def new_model_class(
 
 def bound_anew(model: Model, **changes: Any) -> ActorSystem:
     """Bind the parameters that the user has given, with some changed, and without any executed steps."""
+    assert isinstance(model, ActorSystem)
     given = {name: model.parameters[name] for name in model.__given__}
-    return origin_of(type(model)).root(**given | changes)
+    arguments = {_WIDENED: model._tables.behavior.config.is_widened, **given, **changes}
+    return origin_of(type(model)).root(**arguments)
+
+
+def bound_wider(model: Model, limits: Mapping[str, int]) -> ActorSystem:
+    """Bind anew without ``is_within``, and with these parameters as far as the model allows them."""
+    allowed = {name: min(value, model.declared_parameters[name].most or value) for name, value in limits.items()}
+    return bound_anew(model, **allowed, **{_WIDENED: True})
 
 
 def rebind(model: System, behavior: Behavior | None = None, binder: Binder | None = None) -> System:

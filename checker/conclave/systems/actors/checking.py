@@ -28,6 +28,7 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.audit import HiddenStateAudit
@@ -35,7 +36,7 @@ from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
 from conclave.systems.actors.endless import search_or_simulate
 from conclave.systems.actors.growth import growth_in, probe_growth, probe_rare_growth
-from conclave.systems.actors.model import ActorSystem, has_faults
+from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.predicates import always_none_error
 from conclave.systems.actors.replay import confirm
 from conclave.systems.actors.tables import TABLES
@@ -95,7 +96,7 @@ class ActorCheck:
             self._confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
-        with deferring_interrupts(replace(request, on_progress=None)) as quiet:
+        with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
             result = withhold_if_time_stops(quiet, result)
         return _reword_reasons(self._audit(request, result))
 
@@ -112,7 +113,7 @@ class ActorCheck:
         watched = replace(
             request, on_verdict=request.on_verdict and on_verdict, on_progress=request.on_progress and on_progress
         )
-        with deferring_interrupts(watched) as wrapped:
+        with _deferring_interrupts(watched) as wrapped:
             return self._call(wrapped, engine)
 
     def _confirm(self, trace: Trace | None) -> None:
@@ -171,7 +172,8 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
         warn(model, warning)
 
     if engine == EXPLORER and result.is_complete:
-        result = replace(result, unreached=unreached_lines(behavior, has_faults(model)))
+        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
+        result = replace(result, unreached=unreached_lines(behavior, has_faults))
 
     for message in model._tables.numbering.messages:
         behavior.portability.check("send", [0, message.value])
@@ -189,7 +191,7 @@ def reject_unsupported(request: Request, engine: str) -> None:
 
 
 @contextmanager
-def deferring_interrupts(request: Request) -> Iterator[Request]:
+def _deferring_interrupts(request: Request) -> Iterator[Request]:
     """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind.
 
     Yield a request that raises it at the next progress report.

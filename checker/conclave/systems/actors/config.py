@@ -2,7 +2,7 @@
 
 import inspect
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any
 
@@ -12,7 +12,7 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
-from conclave.systems.actors.actor import HANDLERS, Actor, DeclaredAttribute
+from conclave.systems.actors.actor import HANDLERS, Actor, DeclaredAttribute, overrides
 
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 
@@ -22,6 +22,7 @@ class ActorConfig:
     """The actors of one configuration.
 
     ``classes`` and ``names`` list the nodes, then the parties. ``values`` has parameters and party numbers.
+    is_widened: whether the configuration looks beyond the limits of the user's. It ignores ``is_within``.
     """
 
     n: int
@@ -29,6 +30,7 @@ class ActorConfig:
     names: tuple[str, ...]
     values: Mapping[str, Any]
     parties: Mapping[str, Parties]
+    is_widened: bool = field(default=False, kw_only=True)
 
     @property
     def size(self) -> int:
@@ -38,6 +40,9 @@ class ActorConfig:
     def as_model(self) -> Any:
         """The argument for a declaration's ``lambda m: ...``."""
         return SimpleNamespace(parameters=self.values, **self.values)
+
+    def has_bound(self, me: int) -> bool:
+        return overrides(self.classes[me], "is_within") and not self.is_widened
 
     def party_crash_limits(self) -> list[tuple[int, int]]:
         """Return for each party the index of its declaration and that declaration's crash limit."""

@@ -33,7 +33,7 @@ class ActorConstants(Constants):
         self.waiting = tuple(timer in shape.untimed for timer in range(shape.timers))
         """For each timer, whether it may be set without ticks."""
 
-        self.has_bound = any(overrides(member, "is_within") for member in config.classes)
+        self.has_bound = any(map(config.has_bound, range(config.size)))
         self.is_rightful_alone = has_local_is_rightful(node_class)
         self.has_rightful = overrides(node_class, "is_rightful")
         self.announces = bool(node_class.announces)

@@ -19,7 +19,7 @@ from conclave.systems.actors.local import Behavior
 from conclave.systems.actors.process import Clock
 
 NEVER = 50_000
-"""Ticks. Such a constant may stand for "never", so only its effect on a step makes it a duration."""
+"""Ticks. No ``last_tick`` is twice as late, so such a number stands for "never"."""
 _OPERATORS: dict[type, Any] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,

@@ -5,28 +5,24 @@ analysis of the bytecode finds the variables that are dead there (``place_of``).
 iterator of a loop, for example, is harder: ``gc`` reveals that of a coroutine in most Pythons, but never that of a
 greenlet. Such code is rewritten to keep its pending values in variables (``rewriting.py``). If a frame may still hide a
 value, ``UnreadableState`` is raised, since a search would take different states for equal.
-
-The same exchange of code lets actors show their comparisons for a while (``showing_comparisons``).
 """
 
 from __future__ import annotations
 
 import ast
-import ctypes
 import dis
 import gc
 import inspect
 import linecache
 import sys
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterable
 from functools import cache, lru_cache
 from itertools import pairwise
-from types import CodeType, CoroutineType, FrameType, FunctionType
+from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import Position
-from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.import_draws import is_stdlib
 
 _ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
@@ -59,63 +55,28 @@ def _own_locals() -> dict[str, Any]:
     return {name: value for name, value in sys._getframe(1).f_locals.items() if name.isidentifier()}
 
 
-@contextmanager
-def showing_comparisons(namespaces: Iterable[dict[str, Any]]) -> Iterator[None]:
-    """In this block, the user's functions with these globals report to ``comparisons.recording``."""
-    originals: dict[FunctionType, CodeType] = {}
-    try:
-        for namespace in namespaces:
-            file = namespace.get("__file__")
-            if file and not file.startswith(LIBRARY_DIRS) and not is_checker_file(file):
-                originals |= _rewrite_functions(namespace, file, shows_comparisons=True)
-        yield
-    finally:
-        for function, code in originals.items():
-            function.__code__ = code
-
-
-def _rewrite_functions(
-    namespace: dict[str, Any], file: str, shows_comparisons: bool = False
-) -> dict[FunctionType, CodeType]:
-    """Return the code that has been replaced."""
-    from conclave.systems.actors.comparisons import compared, tested
+def _rewrite_functions(namespace: dict[str, Any], file: str) -> None:
     from conclave.systems.actors.rewriting import HELPERS, HIDDEN
 
-    source = "".join(linecache.getlines(file, namespace))
-    old = _compiled(file, source, holds_values=False, shows_comparisons=False)
-    helpers = HELPERS | {"is_alive": lambda: True, "fatal": tuple, "compared": compared, "tested": tested}
-    for name, helper in helpers.items():
+    old, new = _versions(file, "".join(linecache.getlines(file, namespace)))
+    for name, helper in (HELPERS | {"is_alive": lambda: True, "fatal": tuple}).items():
         namespace.setdefault(HIDDEN + name, helper)
 
-    replaced = {}
     for function in (one for one in gc.get_referrers(namespace) if type(one) is FunctionType):
-        code = function.__code__
-        key = code.co_qualname, code.co_firstlineno
-        is_same = old.get(key) == [code] or "@pytest_ar" in code.co_names  # not edited since
-        is_same |= shows_comparisons and id(code) in _rewritten
-        holds_values = not shows_comparisons or _REFLECTION.isdisjoint(code.co_names)  # locals() would show them
-        new = _compiled(file, source, holds_values=holds_values, shows_comparisons=shows_comparisons)
-        if is_same and [one.co_freevars for one in new.get(key, ())] == [code.co_freevars]:
-            replaced[function] = code
+        key = function.__code__.co_qualname, function.__code__.co_firstlineno
+        is_same = old.get(key) == [function.__code__] or "@pytest_ar" in function.__code__.co_names  # not edited since
+        if is_same and [code.co_freevars for code in new.get(key, ())] == [function.__code__.co_freevars]:
             function.__code__ = new[key][0]
-    return replaced
 
 
 @cache
-def _compiled(
-    file: str, source: str, *, holds_values: bool, shows_comparisons: bool
-) -> dict[tuple[str, int], list[CodeType]]:
-    from conclave.systems.actors.comparisons import observing_comparisons
+def _versions(file: str, source: str) -> list[dict[tuple[str, int], list[CodeType]]]:
     from conclave.systems.actors.rewriting import rewrite
 
-    tree = ast.parse(source)
-    with observing_comparisons(tree, file) if shows_comparisons else nullcontext():
-        if holds_values:
-            rewrite(tree, is_library=False)
-    by_place = _codes_in(compile(tree, file, "exec", dont_inherit=True))
-    if holds_values:
-        _rewritten.update({id(code): code for codes in by_place.values() for code in codes})
-    return by_place
+    trees = ast.parse(source), rewrite(ast.parse(source), is_library=False)
+    old, new = (_codes_in(compile(tree, file, "exec", dont_inherit=True)) for tree in trees)
+    _rewritten.update({id(code): code for codes in new.values() for code in codes})
+    return [old, new]
 
 
 def _codes_in(module: CodeType) -> dict[tuple[str, int], list[CodeType]]:
@@ -261,15 +222,3 @@ def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, s
         if new_size == size:
             return live
         size = new_size
-
-
-def awaited_frames(coroutine: Any) -> Iterator[FrameType]:
-    while type(coroutine) is CoroutineType and coroutine.cr_frame is not None:
-        yield coroutine.cr_frame
-        coroutine = coroutine.cr_await
-
-
-def set_variable(frame: FrameType, name: str, value: Any) -> None:
-    frame.f_locals[name] = value
-    if sys.version_info < (3, 13):  # f_locals is a copy
-        ctypes.pythonapi.PyFrame_LocalsToFast(ctypes.py_object(frame), 0)

@@ -110,6 +110,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
 
     has_bound = overrides(behavior.config.classes[local.me], "is_within")
     remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
+    if has_bound and behavior.config.is_widened:
+        remedy = "--wider drops is_within; raise its limit yourself, as in"
     if local.me >= behavior.config.n:
         problem = f"in {behavior.config.classes[local.me].__name__}, {problem}"
     return f"{problem}. {remedy} {bound}" if growing or is_certain else ""

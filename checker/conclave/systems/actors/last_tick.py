@@ -8,14 +8,11 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import Position
-from conclave.semantics.requests.request import Request
 from conclave.semantics.results.last_tick import ends_at_last_tick
-from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 
 MAX_EXTENDED_TICK = 150
 """A search goes further only if ``last_tick`` is given."""
-UNFINISHED = Stop(Cause.TIME, "out of time while looking beyond the last tick; give more with --seconds")
 
 
 class Duration(NamedTuple):
@@ -39,16 +36,6 @@ def too_early(last_tick: int, duration: str, position: Position | None, remedy: 
     return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept this bound with --bounded")
 
 
-def by_later_test(stop: Stop) -> Stop:
-    """Mark a doubt that no plain duration raises, so that a suite of an earlier version only warns of it."""
-    return Stop(stop.cause, stop.reason, Safeguard.STOPPED_TIME)
-
-
 def withhold(result: Run, stop: Stop) -> Run:
     """Turn each "holds up to the last tick" into "unknown"."""
     return withheld(result, stop, lambda verdict: verdict.outcome is Outcome.HOLDS and ends_at_last_tick(verdict))
-
-
-def withholding_partial_results(request: Request) -> Request:
-    """A partial result stands if the time ends, although nothing has looked beyond its last tick."""
-    return request.revising_partial_results(lambda result: withhold(result, UNFINISHED))

@@ -11,12 +11,10 @@ import re
 import sys
 import traceback
 import weakref
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
-from contextvars import ContextVar
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from contextlib import AbstractContextManager, closing, nullcontext
 from copy import deepcopy
 from dataclasses import dataclass, field
-from enum import Enum
 from itertools import dropwhile
 from typing import Any, ClassVar, NamedTuple
 
@@ -24,7 +22,6 @@ from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import Actor, election_view, overrides, state_of
-from conclave.systems.actors.comparisons import Comparison
 from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.dropped_coroutines import record_dropped_coroutines
 from conclave.systems.actors.formatting import format_message, format_state, format_value
@@ -40,11 +37,10 @@ from conclave.systems.actors.process import (
     InternedMessage,
     MachineView,
 )
-from conclave.systems.actors.quantities import WAITS, Quantities, Quantity
 from conclave.systems.actors.runtime import WaitKind
 from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.systems.actors.shared_data import SharedData
-from conclave.systems.actors.snapshot import BY_IDENTITY, Snapshot, attributes_of
+from conclave.systems.actors.snapshot import Snapshot, attributes_of
 from conclave.systems.actors.wire import Portability
 
 MAX_OUTCOMES = 256
@@ -54,18 +50,6 @@ _EAGER_CHECK_STEPS = 100
 _EAGER_CHECK_SIZE = 2000
 """From this number of shared objects on, not even the first steps are checked one by one."""
 _MAX_TRACEBACK_FRAMES = 12
-
-_IGNORES_BOUNDS = ContextVar("ignores_bounds", default=False)
-
-
-@contextmanager
-def ignoring_bounds() -> Iterator[None]:
-    """A behavior that is created in this block takes steps whatever ``is_within`` says."""
-    token = _IGNORES_BOUNDS.set(True)
-    try:
-        yield
-    finally:
-        _IGNORES_BOUNDS.reset(token)
 
 
 class HiddenState(ModelMistake):
@@ -112,7 +96,6 @@ class MoveOutcome(NamedTuple):
     draws: the last entries of ``options``, which belong to random choices.
     lines: the executed lines that were not yet known to be reached.
     chosen: the texts of the chosen options.
-    cut_term: the term of an actor that leaves its bound.
     """
 
     move: ActorMove | None
@@ -125,7 +108,6 @@ class MoveOutcome(NamedTuple):
     draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
     chosen: tuple[str, ...] = ()
-    cut_term: int | None = None
 
     @property
     def leaves_bound(self) -> bool:
@@ -158,14 +140,11 @@ class Behavior:
     """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
     has_rare_choices = False
     """Whether an option may be so unlikely that a loop which only that option ends outlasts a timeout."""
-    comparisons: list[tuple[LocalState, MoveOutcome, set[Comparison]]] | None = None
-    """What each step has compared, if the code always shows that."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config = config
         self.may_crash = may_crash
         self.last_tick = config.values["last_tick"]
-        self.ignores_bounds = _IGNORES_BOUNDS.get()
         self.no_message = InternedMessage(None)
 
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
@@ -176,11 +155,10 @@ class Behavior:
         self.portability = Portability(dict.fromkeys(config.classes))
 
         self.states: dict[Hashable, LocalState] = {}
-        self.first_ticks: dict[LocalState, int] = {}
-        """The earliest time at which a step has led to each state."""
         self.work = 0
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
         self.makes_requests = False
+        self.reuses_request_numbers = False
         self.dropped_coroutines: dict[str, Position | None] = {}
         self.bound_has_result: dict[type[Actor], bool] = {}
         """For each class, whether its ``is_within`` has ever returned something other than None."""
@@ -188,8 +166,6 @@ class Behavior:
         self._messages: dict[Hashable, InternedMessage] = {}
         self._live: dict[LocalState, CheckedProcess] = {}
         self._parts: dict[LocalState, dict[str, str]] = {}
-        self._quantities: dict[LocalState, tuple[Quantity, ...]] = {}
-        self._interned_quantities: dict[Quantity, Quantity] = {}
         self._awaits: dict[Hashable, bool] = {}
         self._steps = 0
         self._checked_at = 0
@@ -228,15 +204,9 @@ class Behavior:
         """Return the width of an event's ``unreachable``."""
         return self.config.size
 
-    def has_clock(self, local: LocalState) -> bool:
-        return Clock.clock in local.timers
-
-    def is_built_in(self, me: int) -> bool:
-        return self.config.classes[me].__module__.startswith("conclave.")
-
     def time_at(self, local: LocalState, reading: int) -> int:
         """Return the ``now`` of an event, given the ticks that this timer has left."""
-        if not self.has_clock(local):
+        if Clock.clock not in local.timers:
             return 0
         last_tick: int = self.config.values["last_tick"]
         return last_tick + 1 - reading
@@ -292,8 +262,6 @@ class Behavior:
             with ROW_LOCK, capture_output() as output, record_dropped_coroutines(self.dropped_coroutines):
                 outcomes = self._execute(local, event, output)
             local.steps[event if outcomes.reads_environment else plain] = outcomes
-        for after in filter(None, (outcome.after for outcome in outcomes.outcomes)):
-            self.first_ticks[after] = min(event.now, self.first_ticks.get(after, event.now))
         return outcomes
 
     def outcomes(self) -> Iterator[tuple[LocalState, MoveOutcome]]:
@@ -366,12 +334,12 @@ class Behavior:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure = None
         lines: list[str] = []
-        cut_term = None
+        is_within = True
         try:
             if output is None or not self.tracer.is_complete:
-                cut_term = call_sandboxed(self.monitor, self._take, process, move)
+                is_within = call_sandboxed(self.monitor, self._take, process, move)
             else:
-                cut_term = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
+                is_within = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
@@ -382,6 +350,7 @@ class Behavior:
             raise ModelMistake(problem, "make that choice first, or at random too", self._position("choose", local.me))
 
         self.makes_requests |= process.has_requested
+        self.reuses_request_numbers |= process.has_used_all_numbers
         shown: list[str] = []
         chosen: tuple[str, ...] = ()
         counts: tuple[int, ...] = ()
@@ -393,10 +362,8 @@ class Behavior:
             shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
-        if failure is not None or cut_term is not None:
-            return MoveOutcome(
-                move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen, cut_term=cut_term
-            )
+        if failure is not None or not is_within:
+            return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen)
         sent = tuple([(target, self._intern_message(value, local.me)) for target, value in process.sent])
         ticks = tuple([(name, left) for name, left in process.ticks.items() if left or local.timers.get(name)])
         after = self._intern_state(process, local, move)
@@ -408,17 +375,17 @@ class Behavior:
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
         return election_view(process.actor)
 
-    def _take(self, process: CheckedProcess, move: ActorMove) -> int | None:
+    def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
         process.take(move, records_disk=self.may_crash[process.me])
-        return None if process.actor is None else self._observe(process)
+        return process.actor is None or self._observe(process)
 
-    def _observe(self, process: CheckedProcess) -> int | None:
-        """Check what the properties read of a running actor, and return its term if it has left its bound."""
+    def _observe(self, process: CheckedProcess) -> bool:
+        """Check what the properties read of a running actor, and return whether it is within its bound."""
         actor = process.actor
         cls = self.config.classes[process.me]
         assert actor is not None
         leader, term, _ = self._view(process)
-        is_within = actor.is_within()
+        is_within = self.config.is_widened or actor.is_within()
         state_of(actor)
         if self.monitor.sees_calls:
             sys.setprofile(None)  # the user's code is done
@@ -432,7 +399,7 @@ class Behavior:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
 
-        return None if self.ignores_bounds or truth_of(is_within, actor.is_within) else term
+        return truth_of(is_within, actor.is_within)
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
@@ -472,33 +439,6 @@ class Behavior:
 
     def _format_state(self, process: CheckedProcess) -> dict[str, str]:
         return format_state(process)
-
-    def quantities(self, local: LocalState) -> tuple[Quantity, ...]:
-        """Return the numbers in a state. Those of a built-in server lead to nothing new."""
-        if local not in self._quantities and not self.is_built_in(local.me):
-            with ROW_LOCK, capture_output(), closing(self.replay(local)) as process:
-                self.note_quantities(local, process)
-        return self._quantities.get(local, ())
-
-    def note_quantities(self, local: LocalState, process: CheckedProcess) -> None:
-        if local in self._quantities:
-            return
-        found = self._quantities_in(process)
-        self._quantities[local] = tuple(self._interned_quantities.setdefault(one, one) for one in found)
-
-    def _quantities_in(self, process: CheckedProcess) -> Iterable[Quantity]:
-        actor = process.actor
-        state = None if actor is None else state_of(actor)
-        hidden = {id(process), id(actor)} - {id(state)}
-
-        def is_skipped(name: str, value: Any) -> bool:
-            if issubclass(type(value), BY_IDENTITY):
-                return not issubclass(type(value), Enum)
-            return id(value) in hidden or id(value) in self.shared.constants
-
-        roots = {"self.disk": process.disk, "self": state, "run": process.task, "mailbox": process.mailbox}
-        timers = [(f"{WAITS}a timer", name) for name in process.timers]
-        return Quantities(is_skipped).of([*roots.items(), *timers])
 
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""

@@ -18,7 +18,6 @@ from conclave.language.rules import fault, receive, rule, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, count_down, runs
 from conclave.semantics.results.last_tick import declares_last_tick
-from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.systems.actors.constants import ActorConstants
 from conclave.systems.actors.numbering import LookupKind
 from conclave.systems.actors.tables import (
@@ -311,7 +310,3 @@ class ActorSystem(Election):
 
     def can_elect(self) -> bool:
         return self.majority_is_up() if self._constants.needs_majority else any(self.is_alive(i) for i in self.Node)
-
-
-def has_faults(model: ActorSystem) -> bool:
-    return describe_faults(model) != NO_FAULTS or model.delays != 0

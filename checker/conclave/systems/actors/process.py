@@ -16,16 +16,13 @@ from copy import deepcopy
 from dataclasses import dataclass
 from enum import Enum, IntEnum
 from random import Random
-from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.systems.actors.actor import election_view, state_of
 from conclave.systems.actors.config import ActorConfig
-from conclave.systems.actors.frames import awaited_frames
 from conclave.systems.actors.line_tracer import LineTracer
 from conclave.systems.actors.runtime import Runtime, WaitKind
 from conclave.systems.actors.snapshot import Snapshot
-from conclave.systems.actors.times import DIAL
 
 REQUEST_NUMBERS = 4
 """Request numbers wrap around here, which keeps the state space finite."""
@@ -117,6 +114,7 @@ class CheckedProcess(Runtime):
         """The running timers, each with whether it counts ticks."""
         self.has_started = False
         self.has_requested = False
+        self.has_used_all_numbers = False
         self._reset(ActorMove(ActorEvent(EventKind.CRASH)))
 
     def _reset(self, move: ActorMove, records_disk: bool = False) -> None:
@@ -174,7 +172,11 @@ class CheckedProcess(Runtime):
         self.ticks = {}
         self.disk = disk
         self.sent = sent
-        self.request_number = request_number % REQUEST_NUMBERS
+        self._set_request_number(request_number)
+
+    def _set_request_number(self, number: int) -> None:
+        self.has_used_all_numbers |= number >= REQUEST_NUMBERS
+        self.request_number = number % REQUEST_NUMBERS
 
     def close(self) -> None:
         """Close ``run`` now; the garbage collector would execute its ``finally`` blocks at an arbitrary time."""
@@ -199,10 +201,6 @@ class CheckedProcess(Runtime):
     def version_of(self, function: Any, sees_all: bool) -> Any:
         """Return the copy of an invariant that belongs to this process. Actors share one."""
         return function
-
-    def scopes(self) -> tuple[dict[str, Any], list[FrameType]]:
-        """Return the global variables that belong to this process alone, and its suspended calls."""
-        return {}, [*awaited_frames(self.task)]
 
     def machine_view(self) -> MachineView:
         return MachineView()
@@ -269,7 +267,7 @@ class CheckedProcess(Runtime):
         self.reads_clock = True
         if Clock.clock not in self.timers:
             self.start_timer(Clock.clock, self.config.values["last_tick"] + 1)
-        return DIAL.get()(self._move.event.now)
+        return self._move.event.now
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
         self.has_requested = True
@@ -278,7 +276,7 @@ class CheckedProcess(Runtime):
     def end_request(self, is_answered: bool) -> None:
         # A number can be used again unless a late or duplicated reply may still carry it.
         if not is_answered or self.config.values.get("duplicates"):
-            self.request_number = (self.request_number + 1) % REQUEST_NUMBERS
+            self._set_request_number(self.request_number + 1)
 
 
 def disk_snapshot(disk: dict[Any, Any]) -> Hashable:

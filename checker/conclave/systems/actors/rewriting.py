@@ -46,14 +46,6 @@ def rewrite(tree: ast.Module, is_library: bool) -> ast.Module:
     return tree
 
 
-def iterator_of(loop: ast.For) -> ast.expr | None:
-    """Return an expression for the iterator of a rewritten loop, which is valid after the body's first statement."""
-    match loop.body[0]:
-        case ast.Expr(ast.Call(ast.Name(name))) if name == f"{HIDDEN}keep":
-            return ast.copy_location(_call("iterator", _name(HELD)), loop.iter)
-    return None
-
-
 def _fill_locations(values: Iterable[Any], outer: dict[str, Any]) -> None:
     """Like ``ast.fix_missing_locations``, which would take as long as all the rest."""
     for value in values:
@@ -364,7 +356,7 @@ class _Scope:
     def _function_call(self, node: ast.Call) -> None:
         function = node.func
         name = getattr(function, "id", "") or getattr(function, "attr", "")
-        shown = [k for k, argument in enumerate(node.args) if _only_formats(argument)] if is_output(node) else []
+        shown = [k for k, argument in enumerate(node.args) if _only_formats(argument)] if _is_output(node) else []
 
         self._children(node)
         for k in shown:
@@ -411,7 +403,7 @@ class _Scope:
             self._leave(scope)
 
 
-def is_output(call: ast.Call) -> bool:
+def _is_output(call: ast.Call) -> bool:
     if getattr(call.func, "id", "") == "print":
         return all(keyword.arg != "file" or "sys.std" in ast.unparse(keyword.value) for keyword in call.keywords)
     return getattr(call.func, "attr", "") in _LEVELS and bool(_LOGGER.search(ast.unparse(call.func)))
@@ -490,7 +482,6 @@ HELPERS: dict[str, Any] = {
     "aloop": lambda held, iterable: _loop(held, iterable, aiter),
     "enter": _enter,
     "keep": _keep,
-    "iterator": lambda held: held[-1][-1].subject,
     "caught": _caught,
     "feed": _feed,
     "feed_lazy": lambda held, value: _feed(held, value, _LAZY),

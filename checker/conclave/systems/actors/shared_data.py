@@ -80,8 +80,6 @@ class SharedData:
         """The mutable shared objects, by ``id``. A reference to one is not part of an actor's state."""
         self.size = 0
         self.objects: list[Any] = []
-        self.namespaces: dict[int, dict[str, Any]] = {}
-        """By ``id``, the globals of the functions that have run."""
         self._roots: dict[tuple[int, str], _Root] = {}
         self._classes: dict[type, set[str]] = {}
         self._modules: dict[ModuleType, set[str]] = {}
@@ -100,7 +98,6 @@ class SharedData:
         """Snapshot everything that a function names, before its first execution."""
         code = frame.f_code
         self._codes.append(code)
-        self.namespaces[id(frame.f_globals)] = frame.f_globals
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
         self._names |= names

@@ -27,7 +27,7 @@ from typing import Any
 from conclave.systems.actors.frames import UnreadableState, blocked_frames, suspended_frame
 
 _PLAIN = {int, str, bytes, type(None)}
-BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)
+_BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)
 _NAMESPACES = (type, types.ModuleType)
 _IN_C = (types.MethodDescriptorType, types.WrapperDescriptorType)
 DESCRIPTORS = (*_IN_C, types.GetSetDescriptorType, types.MemberDescriptorType, types.ClassMethodDescriptorType)
@@ -118,7 +118,7 @@ class Snapshot:
             return cls, repr(value)
         if id(value) in self.seen:
             return "again", self.seen[id(value)][0]
-        if issubclass(cls, BY_IDENTITY) or cls in DESCRIPTORS:
+        if issubclass(cls, _BY_IDENTITY) or cls in DESCRIPTORS:
             if issubclass(cls, _NAMESPACES):
                 self.namespaces.append(value)
             return cls, value
@@ -197,7 +197,7 @@ def _has_mutable_keys(cached: Any) -> bool:
     """Return whether a ``functools.cache`` has a mutable object in a key, and so holds part of its state."""
     keys = (key for ref in gc.get_referents(cached) if type(ref) is dict and ref is not vars(cached) for key in ref)
     classes: set[Any] = {type(part) for key in keys if isinstance(key, tuple | list) for part in key}
-    return any(not issubclass(cls, BY_IDENTITY) and cls.__dictoffset__ and not layout(cls)[1] for cls in classes)
+    return any(not issubclass(cls, _BY_IDENTITY) and cls.__dictoffset__ and not layout(cls)[1] for cls in classes)
 
 
 def _is_in_c(cls: type) -> bool:

@@ -6,11 +6,12 @@ tables to those classes: to confirm a run on live objects, to show their lines a
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
+from conclave.base.errors import UsageError
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.diagnostics.source_positions import class_position
@@ -21,14 +22,16 @@ from conclave.semantics.interpreter.subject import Facet, Traits
 from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.results.advisor import Advice, Advisor
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.traces.author_code import AuthorCode
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.state_wording import StateWording
 from conclave.systems.actors import checking, replay
 from conclave.systems.actors.actor import Actor, Actors, overrides
 from conclave.systems.actors.binder import Binder
-from conclave.systems.actors.binding import bound_anew
+from conclave.systems.actors.binding import bound_anew, bound_wider
 from conclave.systems.actors.config import ActorConfig
+from conclave.systems.actors.cutoffs import horizon_cutoffs, request_cutoffs
 from conclave.systems.actors.formatting import format_value, has_type
 from conclave.systems.actors.horizon import check_far_enough
 from conclave.systems.actors.local import LocalState
@@ -39,9 +42,15 @@ from conclave.systems.actors.sandbox import capture_output
 if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.semantics.requests.request import Request
-    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.results.cutoffs import Cutoff
+    from conclave.semantics.results.verdict import Run, Verdict
     from conclave.semantics.traces.trace import Trace, TraceStep
 
+T = TypeVar("T")
+
+_LIMITS = ("last_tick", "room")
+_WIDENED = "widened"
+"""In the setup of a saved run, the wider limits with which it was found."""
 SOURCE_PROPERTY = "__conclave_source_property__"
 """Attribute of a property of the model, with the author's ``function`` and the ``predicate`` that calls it."""
 
@@ -50,7 +59,7 @@ class ActorTraits(Traits):
     has_compiled_steps = False
     has_portable_states = False  # each process numbers the states in the order in which it meets them
     has_editable_rules = False
-    bounding_parameters: ClassVar[tuple[str, ...]] = ("last_tick", "room")
+    bounding_parameters: ClassVar[tuple[str, ...]] = _LIMITS
     holds_objects = True
 
     def tick_length(self) -> int:
@@ -58,9 +67,28 @@ class ActorTraits(Traits):
 
 
 class ActorChecker(Checker):
+    model: ActorSystem
+
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
         check = checking.ActorCheck(call, describe_assumptions).check
         return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
+
+    def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
+        yield from horizon_cutoffs(self.model, proof, self._describe_last_tick())
+        yield from request_cutoffs(self.model._tables.behavior)
+
+    def widened(self, found: Run, factor: int) -> Model:
+        """``is_within`` has no number to multiply, so the copy drops it."""
+        limits = {"room": factor * self.model.room} if self.model.room else {}
+        if any(map(ends_at_last_tick, found.verdicts)):
+            limits["last_tick"] = factor * max(self._last_tick(), 1)
+        return bound_wider(self.model, limits)
+
+    def _last_tick(self) -> int:
+        return self.model.last_tick
+
+    def _describe_last_tick(self) -> str:
+        return f"tick {self._last_tick()}"
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)
@@ -99,6 +127,25 @@ class ActorRebinder(Rebinder):
 
 
 class ActorReplayer(Replayer):
+    model: ActorSystem
+
+    def replay_setup(self) -> dict[str, Any]:
+        model = self.model
+        if not model._tables.behavior.config.is_widened:
+            return {}
+        return {_WIDENED: {name: model.parameters[name] for name in _LIMITS if name in model.__given__}}
+
+    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        return attempt(self._with_limits_of(setup), 1)
+
+    def _with_limits_of(self, setup: Mapping[str, Any]) -> ActorSystem:
+        limits = setup.get(_WIDENED)
+        if limits is None:
+            return self.model
+        if not isinstance(limits, dict) or any(name not in _LIMITS or type(limits[name]) is not int for name in limits):
+            raise UsageError('the "setup" of this saved run is invalid; save the run again')
+        return bound_wider(self.model, limits)
+
     def confirm(self, trace: Trace) -> None:
         replay.confirm(trace)
 

@@ -20,7 +20,7 @@
    the program's own lines, and ``remarks.py`` adds the notes about the program to a result.
 7. Before "holds", ``actors/audit.py`` tests for hidden state, and ``actors/timelock.py`` that polling does not keep
    time from passing. If a program needs the exact time, the search has a last tick. ``horizon.py`` moves that beyond
-   the durations that the program compares with, or withholds "holds", which also waits for the long live runs.
+   the durations that the program compares with, or withholds "holds". ``cutoffs.py`` names the limits of a ◐.
 
 A class with ``leader_within`` gets the rules of ``leaderless.py``, which count the ticks without a leader.
 ``directory.py`` is the party that holds a shared directory, and ``collector.py`` runs the finalizers of garbage.

@@ -12,7 +12,7 @@ import math
 import os
 import sys
 import warnings
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
@@ -25,12 +25,10 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import HANDLERS, Actor, overrides
-from conclave.systems.actors.comparisons import Comparison, recording
 from conclave.systems.actors.formatting import format_state
 from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
-from conclave.systems.actors.quantities import Quantity
 from conclave.systems.actors.sandbox import capture_output, without_collector
 from conclave.systems.actors.walks import random_walk
 from conclave.systems.programs import departures
@@ -46,7 +44,6 @@ from conclave.systems.programs.machine.scheduler import Machine, Unshown
 from conclave.systems.programs.network_scope import describe_network, describe_outages
 from conclave.systems.programs.process import ProgramProcess, Remains, ServerProcess, as_guest, script_mistakes
 from conclave.systems.programs.program import Program, SharedDirectory
-from conclave.systems.programs.quantities import quantities_of
 from conclave.systems.programs.servers.parties import servers_of
 from conclave.systems.programs.servers.server import Server
 from conclave.systems.programs.servers.timed_process import TimedServerProcess
@@ -68,15 +65,12 @@ class ProgramBehavior(Behavior):
     has_rare_choices = True
 
     config: ProgramConfig
-    comparisons: list[tuple[LocalState, MoveOutcome, set[Comparison]]]
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
         raise_all(sharing_mistakes(config))
         self.world = config.world
         self.modules = modules or new_modules(config)
-        self.comparisons = []
 
-        self._has_bound = any(overrides(cls, "is_within") for cls in config.classes)
         self._version = self.world.version
         self._replays = 0
         self._collections = gc.get_stats()
@@ -132,9 +126,6 @@ class ProgramBehavior(Behavior):
         has_upper_half = has_silence(self.config.values, self.world) or self.config.setting("preemptions")
         return self.config.size * (2 if has_upper_half else 1)
 
-    def has_clock(self, local: LocalState) -> bool:
-        return self.config.has_absolute_time(local.me)
-
     def time_at(self, local: LocalState, reading: int) -> int:
         return local.machine.span - reading
 
@@ -156,12 +147,15 @@ class ProgramBehavior(Behavior):
 
     def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
         """In absolute time, the last tick also bounds the versions that a store counts."""
-        return is_time(value) or (self.world.is_absolute and self.is_built_in(me) and is_private(path))
+        return is_time(value) or (self.world.is_absolute and self._is_store(me) and is_private(path))
 
     def name_of_growing(self, me: int, path: str) -> str | None:
-        if self.is_built_in(me):
+        if self._is_store(me):
             return None if is_private(path) else path
         return own_name(path, self.modules.own_files)
+
+    def _is_store(self, me: int) -> bool:
+        return self.config.classes[me].__module__.startswith("conclave.")
 
     def describe_assumptions(self) -> dict[str, str]:
         scope = *describe_network(self.config), *describe_outages(self.config)
@@ -213,12 +207,7 @@ class ProgramBehavior(Behavior):
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Also note the crashes within the move, which need no execution of their own."""
         self.monitor.sees_calls = self._is_watched(local.me)
-        if self._has_horizon():
-            with recording() as seen:
-                outcome = super().take(local, process, move, output)
-            self.comparisons.append((local, outcome, seen))
-        else:
-            outcome = super().take(local, process, move, output)
+        outcome = super().take(local, process, move, output)
         if isinstance(process, ProgramProcess) and outcome.move and output is not None and self.may_crash[local.me]:
             for number, cut in enumerate(process.cuts, 1):
                 if cut.sent or cut.remains != self._remains[local]:  # else it is a crash before the step
@@ -239,16 +228,6 @@ class ProgramBehavior(Behavior):
     def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
         if isinstance(process, ProgramProcess):
             self._remains[local] = process.remains()
-            if self._has_horizon():  # to return to the state later would cost its whole history
-                self.note_quantities(local, process)
-
-    def _has_horizon(self) -> bool:
-        return self.world.follows_gaps and (self._has_bound or self.world.is_absolute)
-
-    def _quantities_in(self, process: CheckedProcess) -> Iterable[Quantity]:
-        if isinstance(process, ProgramProcess):
-            return quantities_of(process)
-        return [(name, number) for name, number in super()._quantities_in(process) if not is_time(int(number))]
 
     def _drop_spares(self) -> None:
         while self._spares:
@@ -295,7 +274,7 @@ class ProgramBehavior(Behavior):
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
         return [format_option(options[k]) for k, options in process.chosen if options[k] is not Unshown]
 
-    def _observe(self, process: CheckedProcess) -> int | None:
+    def _observe(self, process: CheckedProcess) -> bool:
         if not isinstance(process, ProgramProcess):
             return super()._observe(process)
         with process.entered():

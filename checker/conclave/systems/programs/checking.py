@@ -5,8 +5,7 @@ cores, and cancels the search once it can add nothing. Then it merges the result
 ``simulate`` and ``search_alone`` are the two halves on their own.
 
 Only the search can say "holds". A live run decides a property only after it has been repeated on new processes
-(``_Verdicts.confirm``). What holds up to a last tick becomes "unknown" unless the long runs beyond that tick have ended
-and agree.
+(``_Verdicts.confirm``). What holds up to a last tick waits for the long runs, which may refute it beyond that tick.
 """
 
 from __future__ import annotations
@@ -45,16 +44,13 @@ from conclave.semantics.results.verdict import (
     with_preamble,
 )
 from conclave.semantics.traces.trace import Trace
-from conclave.systems.actors.last_tick import UNFINISHED, withhold
 from conclave.systems.actors.local import HiddenState
-from conclave.systems.programs.horizon import ends_too_early
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.systems.programs.live.beside import RunsBeside
 from conclave.systems.programs.live.binding import LiveSystem
 from conclave.systems.programs.live.replay import Finding, Leaderless, Replayer
 from conclave.systems.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
-from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.remarks import with_tiny_tick
 
 RUN_SECONDS = 20.0
@@ -167,8 +163,8 @@ class RunThenProve:
             raise problem
 
         result = self._merged(result)
-        if needs_long_runs(self._request, result) and (doubt := self._doubt_of_runs(result)):
-            result = withhold(result, doubt)
+        if needs_long_runs(self._request, result):
+            result = self._with_state_of_long_runs(result)
         if self._has_searched:
             return result
         result = _with_remarks(result, self._runs.tally)
@@ -256,7 +252,7 @@ class RunThenProve:
         runs = self._runs
         if needs_long_runs(self._request, result):
             runs.prefer_long_runs()
-            return self._wait(lambda: runs.tally.longest is not None)
+            return self._wait(lambda: runs.tally.has_long_runs)
 
         decided = {verdict.property for verdict in result.verdicts if verdict.is_final} | {*result.left_out}
         invariants = {prop.name for prop in self._request.selection.states if not prop.is_witness}
@@ -287,23 +283,19 @@ class RunThenProve:
             return False
         return self._wait(lambda: runs.tally.is_swept or runs.tally.processor_seconds > _SWEEP_SECONDS)
 
-    def _doubt_of_runs(self, result: Run) -> Stop | None:
-        """Return why the live runs do not support what holds up to the last tick, if they do not."""
+    def _with_state_of_long_runs(self, result: Run) -> Run:
+        """Tell what has kept the runs beyond the last tick from deciding. The verdicts up to that tick stand."""
         runs = self._runs
         if isinstance(runs.problem, ModelMistake):
-            return Stop(Cause.UNSUPPORTED, f"a run beyond the last tick is refused: {_describe_obstacle(runs.problem)}")
-        if any(verdict.property in runs.found and verdict.trace is None for verdict in result.verdicts):
-            return Stop(Cause.INCONCLUSIVE, "a live run found a violation that did not repeat; try --engine simulate")
-        if runs.tally.longest is not None:  # it may be in code that first runs after the last tick
-            assert isinstance(result.model, ProgramSystem)
-            return ends_too_early(result.model._constants.world, runs.tally.longest)
-        if isinstance(runs.problem, GaveUp):
-            return Stop(runs.problem.cause, f"the runs beyond the last tick have not ended: {runs.problem}")
-        if result.interrupted:
-            return Stop(Cause.INTERRUPT, "interrupted")
-        if self._request.deadline.remaining == 0:
-            return UNFINISHED
-        return Stop(Cause.INCONCLUSIVE, "the runs beyond the last tick ended early; --engine simulate shows why")
+            note = f"a run beyond the last tick is refused: {_describe_obstacle(runs.problem)}"
+        elif any(verdict.property in runs.found and verdict.trace is None for verdict in result.verdicts):
+            note = "a live run found a violation that did not repeat; try --engine simulate"
+        elif runs.tally.has_long_runs:
+            return result
+        else:
+            note = "the live runs beyond the last tick have not ended"
+            result = replace(result, is_cut_short=True)
+        return replace(result, notes=(*result.notes, note))
 
     def _wait(self, is_done: Callable[[], bool]) -> bool:
         """Return whether the user interrupted."""

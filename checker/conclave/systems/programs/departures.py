@@ -8,6 +8,8 @@ The constants are the lines that a verdict prints if a run has used the departur
 * named: a "holds" prints the line after ``note: assumed:``;
 * unknown: nothing holds;
 * refused: the check ends with an error that names the line.
+
+If a named departure means that the search tries only some of the outcomes, it also needs an entry in ``cutoffs.py``.
 """
 
 import re
@@ -61,14 +63,21 @@ def _refused(original: str, text: str, patches: str = "") -> None:
     _add(original, Treatment.REFUSED, text, patches)
 
 
+def values_in(line: str, text: str) -> dict[str, str] | None:
+    """Return the values with which a departure's ``text`` gives this line; None if it is the line of another."""
+    if not line.startswith(text.partition("{")[0]):
+        return None
+    pattern = "(.*)".join(map(re.escape, re.split(r"\{\w+\}", text)))
+    match = re.fullmatch(pattern, line, re.DOTALL)
+    return match and dict(zip(re.findall(r"\{(\w+)\}", text), match.groups(), strict=True))
+
+
 def subject_of(line: str) -> str:
     """Return the name of a line's constant and its numbers, such as "ticks 60". Suites store it, so keep the names."""
     for name, text in globals().items():
-        if name.isupper() and isinstance(text, str) and line.startswith(text.partition("{")[0]):
-            pattern = "(.*)".join(map(re.escape, re.split(r"\{\w+\}", text)))
-            if match := re.fullmatch(pattern, line, re.DOTALL):
-                numbers = [value for value in match.groups() if re.fullmatch(r"[\d.]+", value)]
-                return " ".join([*name.lower().split("_"), *numbers])
+        if name.isupper() and isinstance(text, str) and (values := values_in(line, text)) is not None:
+            numbers = [value for value in values.values() if re.fullmatch(r"[\d.]+", value)]
+            return " ".join([*name.lower().split("_"), *numbers])
     return line.replace(": ", " ")
 
 
@@ -216,8 +225,7 @@ _explored("CPython", "the order of a set of a few strings", "builtins: ordered o
 _exact(
     "CPython",
     "twins in Python of functions in C, and hooks that only observe",
-    "builtins: id locals exit quit as_number next_round notice_exception operand compared tested "
-    "track_generator track_instances; "
+    "builtins: id locals exit quit as_number next_round notice_exception operand track_generator track_instances; "
     "itertools: count cycle; _functools: reduce cmp_to_key partial; atexit: register unregister; "
     "contextlib: suppress.__exit__; runpy: compile; _interpqueues: _register_heap_types",
 )

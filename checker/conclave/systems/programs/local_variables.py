@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from types import FrameType
+from types import CoroutineType, FrameType
 from typing import Any
 
-from conclave.systems.actors.frames import awaited_frames, variables_of
+from conclave.systems.actors.frames import variables_of
 from conclave.systems.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
 from conclave.systems.programs.machine.scheduler import frames_of, is_users
 
@@ -22,7 +22,7 @@ class Locals(Mapping[str, Any]):
     def __init__(self, process: Any) -> None:
         self._process = process
 
-    def frames(self) -> Iterator[FrameType]:
+    def _frames(self) -> Iterator[FrameType]:
         stacks = [frames_of(thread.greenlet.gr_frame)[::-1] for thread in self._process.machine.threads]
         tasks = getattr(self._process.modules.loaded.get("asyncio.tasks"), "__dict__", {})
         known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
@@ -32,14 +32,14 @@ class Locals(Mapping[str, Any]):
 
     def in_use(self) -> dict[str, Any]:
         """Return the variables that are part of the state anyway."""
-        scopes = reversed([live_variables(frame) for frame in self.frames()])
+        scopes = reversed([live_variables(frame) for frame in self._frames()])
         variables = {name: value for scope in scopes for name, value in scope.items() if name.isidentifier()}
         return {name: value for name, value in variables.items() if value is not self._process.actor}
 
     def __getitem__(self, key: str) -> Any:
         function, _, name = str(key).rpartition(".")
         self._process.world.use(LOCAL + name)
-        for frame in self.frames():
+        for frame in self._frames():
             if function in ("", frame.f_code.co_name, frame.f_code.co_qualname):
                 variables = variables_of(frame)
                 if name in variables:
@@ -48,8 +48,14 @@ class Locals(Mapping[str, Any]):
 
     def __iter__(self) -> Iterator[str]:
         self._process.world.use(EVERY_LOCAL)
-        names = (name for frame in self.frames() for name in variables_of(frame))
+        names = (name for frame in self._frames() for name in variables_of(frame))
         return iter(dict.fromkeys(filter(str.isidentifier, names)))
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
+
+
+def awaited_frames(coroutine: Any) -> Iterator[FrameType]:
+    while type(coroutine) is CoroutineType and coroutine.cr_frame is not None:
+        yield coroutine.cr_frame
+        coroutine = coroutine.cr_await

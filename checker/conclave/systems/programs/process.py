@@ -655,9 +655,10 @@ class ProgramProcess(VirtualProcess):
             self.machine.halt()
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
-        fresh = self.world.fresh_values
         if site not in self._draws:
-            self._rounds[site] = (self._rounds.get(site, -1) + 1) % fresh
+            rounds = self._rounds.get(site, -1) + 1
+            self.world.has_used_all_ids |= rounds == self.world.fresh_values
+            self._rounds[site] = rounds % self.world.fresh_values
         self._draws[site] = self._draws.get(site, 0) + 1
         return self._rounds[site], self._draws[site]
 
@@ -744,9 +745,6 @@ class ProgramProcess(VirtualProcess):
     @property
     def locals(self) -> Locals:
         return Locals(self)
-
-    def scopes(self) -> tuple[dict[str, Any], list[FrameType]]:
-        return self.globals, [*self.locals.frames()]
 
     def version_of(self, function: Any, sees_all: bool) -> Any:
         """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""

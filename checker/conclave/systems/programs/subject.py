@@ -25,12 +25,12 @@ from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.semantics.traces.narrator import Narrator
+from conclave.semantics.traces.timeline import format_seconds
 from conclave.systems.actors.actor import Actor
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.checking import ActorCheck, reject_unsupported
 from conclave.systems.actors.config import ActorConfig
-from conclave.systems.actors.last_tick import withholding_partial_results
 from conclave.systems.actors.local import HiddenState
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.actors.steps import outcome_of
@@ -48,8 +48,9 @@ from conclave.systems.actors.subject import (
 from conclave.systems.programs import departures, leaderless
 from conclave.systems.programs.behavior import ProgramBehavior
 from conclave.systems.programs.binder import ProgramBinder
-from conclave.systems.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
+from conclave.systems.programs.checking import RunThenProve, needs_long_runs, search_alone, simulate
 from conclave.systems.programs.config import ProgramConfig, limits_leaderless_time
+from conclave.systems.programs.cutoffs import machine_cutoffs
 from conclave.systems.programs.directory import private_path_notes
 from conclave.systems.programs.durations import measure_durations
 from conclave.systems.programs.horizon import search_far_enough
@@ -77,7 +78,8 @@ if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.language.steps import Step
     from conclave.semantics.requests.request import Request
-    from conclave.semantics.results.verdict import Run
+    from conclave.semantics.results.cutoffs import Cutoff
+    from conclave.semantics.results.verdict import Run, Verdict
     from conclave.semantics.traces.timeline import Timeline
     from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -123,6 +125,16 @@ class ProgramChecker(ActorChecker):
         result = replace(result, warnings=(*result.warnings, *missing), notes=notes)
         return with_remarks(result, [*worlds, *filter(None, [self._rebinder.search_world])])
 
+    def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
+        yield from super().cutoffs(proof)
+        yield from machine_cutoffs(self.model)
+
+    def _last_tick(self) -> int:
+        return self.model._constants.world.horizon - 1
+
+    def _describe_last_tick(self) -> str:
+        return format_seconds(self._last_tick() * self.model._constants.world.tick)
+
     def durations(self) -> dict[str, str]:
         # A worker leaves the libraries as the traces of a check need them.
         with WorkerPool("the live runs", [lambda: measure_durations(self._rebinder.fresh())], 1) as pool:
@@ -136,10 +148,7 @@ class ProgramChecker(ActorChecker):
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
         request = replace(request, threads=1)  # a process stays with the thread that began it
         check = ActorCheck(call, describe_assumptions, has_live_runs)
-        search: Search = partial(check.check, engine=engine)
-        if not request.is_bounded:
-            request = withholding_partial_results(request)
-            search = partial(search_far_enough, search=search)
+        search = partial(search_far_enough, search=partial(check.check, engine=engine))
 
         with interruptible(request.deadline):
             model = self._rebinder.for_search()
@@ -162,6 +171,8 @@ class LiveChecker(ProgramChecker):
         if engine == SIMULATE:
             with without_collector():
                 return simulate(request, self.model)
+        if self.model._tables.behavior.config.is_widened:
+            return super()._check(request, engine, call)  # the first check has taken the live runs
         if engine != AUTO or request.options:  # the options of the default engine are those of the search
             result = super()._check(request, engine, call)
             if not needs_long_runs(request, result):
@@ -237,10 +248,14 @@ class ProgramReplayer(ActorReplayer):
             vars(world).update(tuning)
 
     def replay_setup(self) -> dict[str, Any]:
-        return {"is_live": isinstance(self.model, LiveSystem), **self.model._constants.world.tuning()}
+        tuning = self.model._constants.world.tuning()
+        return {"is_live": isinstance(self.model, LiveSystem), **tuning, **super().replay_setup()}
 
     def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
-        model = self.model if setup.get("is_live") else ProgramRebinder.of(self.model).for_search()
+        model = self._with_limits_of(setup)
+        assert isinstance(model, ProgramSystem)
+        if not setup.get("is_live"):
+            model = ProgramRebinder.of(model).for_search()
         return replay_tuned(model, setup, attempt)
 
 

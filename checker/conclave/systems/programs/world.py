@@ -79,6 +79,10 @@ class World:
         """The departures in use under which nothing holds, each with its remedy."""
         self.has_plain_times = False
         """Whether clocks return exact floats, which cannot tell with what they are compared."""
+        self.has_rounded_durations = False
+        """Whether a duration of a program was no whole number of milliseconds."""
+        self.has_used_all_ids = False
+        """Whether a line has drawn so many random values that they repeat."""
         self.private_paths: defaultdict[str, set[int]] = defaultdict(set)
         """The processes that create or lock each path outside of the shared directory."""
         self.notes: set[str] = set()
@@ -115,9 +119,9 @@ class World:
     def needed_last_tick(self, duration: Duration) -> int:
         return last_tick_for(math.ceil(duration.length / self.tick))
 
-    def extend_horizon(self, least: int = 0) -> None:
+    def extend_horizon(self) -> None:
         """Retune if runs end too early, unless the last tick is given or would be too late for a search."""
-        needed = max(self.needed_last_tick(self.longest_duration()), least)
+        needed = self.needed_last_tick(self.longest_duration())
         if self.is_absolute and not self._last_tick and self.horizon <= needed <= MAX_EXTENDED_TICK:
             self._extended_tick = needed
             self._retune()

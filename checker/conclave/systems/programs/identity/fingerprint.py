@@ -69,7 +69,7 @@ _DEVICES = {module.__name__ for module in (clock, entropy, network, rewriting, s
 _DEVICES |= {module.__name__ for module in (descriptors, file_status, set_order, volume)}
 _DEVICES |= {module.__name__ for module in (endpoints, packets, polling)}
 """The modules of Conclave whose objects are part of a program's state."""
-OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
+_OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _IMMUTABLE_TYPE = 1 << 8
 """``Py_TPFLAGS_IMMUTABLETYPE``."""
 _MARSHAL_VERSION = 2
@@ -157,7 +157,7 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
         return lambda value: (repr(value), ())
     if cls.__name__ == "CField":  # describes a member of a structure of ctypes
         return lambda value: (repr(value), ())
-    if _home_of(cls).startswith(OPAQUE) and _home_of(cls) not in _DEVICES and is_host_class(cls):
+    if _home_of(cls).startswith(_OPAQUE) and _home_of(cls) not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
 
     base, _, slots = layout.__wrapped__(cls)

@@ -100,6 +100,6 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
             if finding is not None:
                 report()  # the finding may end the check
                 channel.send(finding)
-            elif simulation.tally.longest is not None and (is_alone or is_exhausted()):
+            elif simulation.tally.has_long_runs and (is_alone or is_exhausted()):
                 break
     report()

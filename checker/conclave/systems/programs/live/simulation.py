@@ -25,7 +25,6 @@ from conclave.language.properties import Property
 from conclave.language.rules import RuleKind
 from conclave.semantics.results.outage import Outage
 from conclave.systems.actors.binding import rebind
-from conclave.systems.actors.last_tick import Duration
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 from conclave.systems.programs.live.behavior import LiveBehavior
@@ -93,8 +92,8 @@ class Tally:
     max_seconds: float = 0.0
     """On the programs' own clock."""
     processor_seconds: float = 0.0
-    longest: Duration | None = None
-    """The longest duration met. None until the long plain run and the runs with long faults have ended."""
+    has_long_runs: bool = False
+    """Whether the long plain run and the runs with long faults have ended."""
     is_sample: bool = False
     """Whether enough runs have ended to find a violation that is frequent. It does not depend on the clock."""
     swept: str = ""
@@ -198,7 +197,7 @@ class LiveSimulation:
         for fault in possible_faults(self._rules):
             steps = min(_LONG_FAULT, length // 2)
             yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
-        self.tally.longest = self._rules.model._constants.world.longest_duration()
+        self.tally.has_long_runs = True
 
     def _note_outage(self, run: LiveRun) -> None:
         """Only the sweep waits for a leader. Any other run may end just after it has lost one."""

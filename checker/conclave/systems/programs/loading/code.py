@@ -5,7 +5,6 @@ import hashlib
 import marshal
 import os
 import sys
-from contextlib import nullcontext
 from functools import cache
 from pathlib import Path
 from types import CodeType
@@ -13,7 +12,6 @@ from types import CodeType
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.systems.actors import rewriting
-from conclave.systems.actors.comparisons import observing_comparisons
 from conclave.systems.actors.rewriting import HELD, HIDDEN
 from conclave.systems.programs.machine import arithmetic, finalizers, observed
 from conclave.systems.programs.machine.scheduler import is_users
@@ -65,9 +63,8 @@ def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
     is_own = not is_shared and is_users(file)
     tree = ast.parse(source, file)
     finalizers.add_tracking(tree, file, source)
-    with observing_comparisons(tree, file) if is_own else nullcontext():
-        tree = observed.observe(tree, is_own)
-        tree = rewriting.rewrite(tree, is_shared)
+    tree = observed.observe(tree, is_own)
+    tree = rewriting.rewrite(tree, is_shared)
     # The durations of the standard library end in waits.
     if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
         observed.observe_arithmetic(tree, file, is_own)

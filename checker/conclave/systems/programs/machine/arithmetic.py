@@ -11,9 +11,8 @@ import calendar
 from dataclasses import dataclass
 from typing import Any
 
-from conclave.systems.actors.comparisons import Site
 from conclave.systems.actors.rewriting import HIDDEN
-from conclave.systems.programs.compared import NEVER, UNITS
+from conclave.systems.programs.compared import NEVER, UNITS, Site
 from conclave.systems.programs.machine import traits
 from conclave.systems.programs.machine.clock import UPTIME, WALL
 from conclave.systems.programs.machine.scheduler import Machine
@@ -43,7 +42,7 @@ def observe_operator(node: ast.AST, file: str, number: int, is_own: bool) -> Non
     operators = _OWN_OPERATORS if is_own else _SHIFTS
 
     def observed(value: ast.expr, operator: int | None) -> ast.expr:
-        details: Any = (file, getattr(node, "lineno", 1), number), operator, is_own
+        details: Any = (file, getattr(node, "lineno", 1), number), operator
         name = ast.copy_location(ast.Name(HIDDEN + operand.__name__, ast.Load()), value)
         constants = [ast.copy_location(ast.Constant(detail), value) for detail in details]
         return ast.copy_location(ast.Call(name, [value, *constants], []), value)
@@ -59,7 +58,7 @@ def observe_operator(node: ast.AST, file: str, number: int, is_own: bool) -> Non
             node.comparators = [observed(other, _ORDER) for other in others]
 
 
-def operand(value: Any, site: Site, operator: int | None, is_own: bool) -> Any:
+def operand(value: Any, site: Site, operator: int | None) -> Any:
     """Return ``value``. ``operator`` is the one on its left, if any."""
     machine = Machine.current
     if machine is None or not machine.world.is_absolute or machine.process is None or machine.is_quiet:
@@ -77,7 +76,7 @@ def operand(value: Any, site: Site, operator: int | None, is_own: bool) -> Any:
         if operator == _MINUS:
             machine.last_age = _Quantity(left.value - right.value, left.unit)
     elif operator == _ORDER:
-        _note_comparison(machine, site, left, right, is_own)
+        _note_comparison(machine, site, left, right)
     elif left.ahead is not None:
         _note_shift(machine, site, left, right, operator)
     elif right.ahead is not None and operator == _PLUS:
@@ -93,7 +92,7 @@ def _note_shift(machine: Machine, site: Site, stamp: _Quantity, amount: _Quantit
         machine.world.compared.note(site, min(seconds, stamp.ahead + seconds))
 
 
-def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quantity, is_own: bool) -> None:
+def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quantity) -> None:
     world = machine.world
     age = machine.last_age
     machine.last_age = None
@@ -108,7 +107,7 @@ def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quan
         if unit := age.unit if is_age else one.unit:
             world.compared.note_operand(site, machine.now, abs(other.value) / unit)
         if world.follows_gaps:
-            world.compared.note_gap(site, machine.now, one.value, other.value, is_own=is_own)
+            world.compared.note_gap(site, machine.now, one.value, other.value)
 
 
 def _quantity(value: Any, machine: Machine) -> _Quantity | None:
@@ -147,10 +146,6 @@ def _date(date: Any, machine: Machine) -> _Quantity:
 def unit_of_wall_time(value: float) -> int | None:
     """Return the count in a second with which a number is near the wall clock, if there is one."""
     return next((unit for unit in UNITS if -_DAY <= value / unit - WALL <= NEVER), None)
-
-
-def is_timestamp(value: float, machine: Machine) -> bool:
-    return abs(value) < _MAX_NUMBER and _number(value, machine).ahead is not None
 
 
 def _number(value: float, machine: Machine) -> _Quantity:

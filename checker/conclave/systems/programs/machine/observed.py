@@ -10,7 +10,6 @@ import ast
 from copy import deepcopy
 from typing import Any
 
-from conclave.systems.actors.comparisons import compared, tested
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs.machine.arithmetic import observe_operator, operand
 from conclave.systems.programs.machine.clock import as_number
@@ -20,7 +19,7 @@ from conclave.systems.programs.machine.spinning import next_round
 
 OBSERVERS: dict[str, Any] = {
     HIDDEN + helper.__name__: helper
-    for helper in (as_number, compared, next_round, notice_exception, operand, ordered, ordered_for, popping, tested)
+    for helper in (as_number, next_round, notice_exception, operand, ordered, ordered_for, popping)
 }
 """Built-in names of the observed code."""
 _SELECTORS = ("max", "min", "sorted")

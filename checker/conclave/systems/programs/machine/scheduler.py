@@ -273,7 +273,10 @@ class Machine:
         tick = self.world.tick
         whole_ticks = round(exact / tick) * tick
         lateness = min(self.now // tick, self.world.max_overshoots) * OVERSHOOT / 1e6
-        return whole_ticks if abs(exact - whole_ticks) < lateness + _SLACK else round(exact)
+        if abs(exact - whole_ticks) < lateness + _SLACK:
+            return whole_ticks
+        self.world.has_rounded_durations |= abs(exact - round(exact)) >= lateness + _SLACK
+        return round(exact)
 
     def suspend(
         self, is_ready: Callable[[], object] | None, timeout: Any = None, is_interruptible: bool = True

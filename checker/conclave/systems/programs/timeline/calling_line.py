@@ -10,8 +10,9 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.systems.actors.formatting import has_type
-from conclave.systems.actors.frames import awaited_frames, variables_of
+from conclave.systems.actors.frames import variables_of
 from conclave.systems.programs.collector import known_tasks
+from conclave.systems.programs.local_variables import awaited_frames
 from conclave.systems.programs.machine.scheduler import frames_of, is_users
 from conclave.systems.programs.process import ProgramProcess
 

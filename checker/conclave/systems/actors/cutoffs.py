@@ -1,0 +1,96 @@
+"""The artificial limits of a search of actors, in the user's terms. ``programs/cutoffs.py`` adds those of programs."""
+
+import ast
+import inspect
+import textwrap
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from conclave.base.numerals import plural
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.verdict import Verdict
+from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.local import Behavior
+from conclave.systems.actors.model import ActorSystem
+from conclave.systems.actors.process import REQUEST_NUMBERS
+
+_MAX_CONDITION = 70
+"""Characters. A longer condition would bury the other limits on a verdict's line."""
+
+
+def horizon_cutoffs(model: ActorSystem, proof: Verdict, last_moment: str) -> Iterator[Cutoff]:
+    """A search only tells that some bound has cut off a step. The tables also tell whether ``is_within`` has."""
+    kinds = {limit.kind for limit in proof.limits if limit.is_horizon}
+    if not kinds:
+        return
+
+    behavior = model._tables.behavior
+    leaving = {local.me for local, outcome in behavior.outcomes() if outcome.leaves_bound}
+    if not leaving and not model.room and LimitKind.LAST_TICK not in kinds:  # the search could not tell
+        leaving = {me for me in range(behavior.config.size) if behavior.config.has_bound(me)}
+    for cls in dict.fromkeys(behavior.config.classes[me] for me in sorted(leaving)):
+        yield Cutoff(CutoffKind.WITHIN, f"while {_describe_bound(cls, behavior)}")
+
+    if LimitKind.LAST_TICK in kinds:
+        yield Cutoff(CutoffKind.LAST_TICK, f"up to {last_moment}")
+    if model.room:
+        yield Cutoff(CutoffKind.WITHIN, f"with at most {plural(model.room, 'message')} on a link")
+
+
+def request_cutoffs(behavior: Behavior) -> Iterator[Cutoff]:
+    if behavior.reuses_request_numbers:
+        yield Cutoff(CutoffKind.ENVIRONMENT, f"if no reply is {REQUEST_NUMBERS} requests late")
+
+
+def _describe_bound(cls: type[Actor], behavior: Behavior) -> str:
+    config = behavior.config
+    owner = "" if cls is config.classes[0] else f" in {cls.__name__}"
+    condition = _condition_of(cls, config.values)
+    if condition is not None and len(condition) <= _MAX_CONDITION:
+        return condition + owner
+
+    term = max(local.term for local in behavior.states.values())
+    return f"is_within() is true{owner}" + (f" (highest term: {term})" if term else "")
+
+
+def _condition_of(cls: type[Actor], parameters: Mapping[str, Any]) -> str | None:
+    """Return the expression of an ``is_within`` that is a single ``return``."""
+    method = inspect.unwrap(cls.is_within)
+    try:
+        function = ast.parse(textwrap.dedent(inspect.getsource(method))).body[0]
+    except (OSError, TypeError, SyntaxError):
+        return None
+
+    match function:
+        case ast.FunctionDef(body=[ast.Return(ast.expr() as result)]):
+            pass
+        case ast.FunctionDef(body=[ast.Expr(ast.Constant()), ast.Return(ast.expr() as result)]):
+            pass
+        case _:
+            return None
+    return ast.unparse(_Numbers(cls, parameters, method).visit(result))
+
+
+class _Numbers(ast.NodeTransformer):
+    """Turns ``self.term <= self.max_term`` into ``term <= 3``."""
+
+    def __init__(self, cls: type[Actor], parameters: Mapping[str, Any], method: Any) -> None:
+        variables = inspect.getclosurevars(method)
+        # A name in lower case may be a variable, of which this would be only the initial value.
+        self._names = {name: value for name, value in variables.globals.items() if name.isupper()}
+        self._names |= variables.nonlocals
+        self._attributes = {name: getattr(cls, name) for name in dir(cls) if name.isupper()} | dict(parameters)
+
+    def visit_Name(self, node: ast.Name) -> ast.expr:
+        return _number_or(self._names.get(node.id), node)
+
+    def visit_Attribute(self, node: ast.Attribute) -> ast.AST:
+        match node.value:
+            case ast.Name("self"):
+                return _number_or(self._attributes.get(node.attr), ast.Name(node.attr))
+        return self.generic_visit(node)
+
+
+def _number_or(value: Any, name: ast.Name) -> ast.expr:
+    return ast.Constant(value) if type(value) in (int, float) else name
