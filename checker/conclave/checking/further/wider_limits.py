@@ -5,16 +5,16 @@ property with a run that replays, prove it, or widen the scope of its ◐. A sta
 unless the user has demanded it with ``--wider``.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.asking.follow_up import Ask, budget_for_widening, follow_up
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check
-from conclave.checking.asking.unknown import remedy_for
+from conclave.checking.asking.unknown import all_unknown, remedy_for, stop_with_remedy
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
@@ -122,7 +122,13 @@ class _Widening:
         # Other engines would join the explorer only after the budget has ended.
         engine = EXPLORER if self._engine == AUTO and not is_demanded else self._engine
 
-        for model in self._wider_models(factor):
+        has_rules = Traits.of(self._first.model).has_editable_rules
+        try:
+            models = self._wider_models(factor) if has_rules else self._wider_subject(factor, deadline)
+        except GaveUp as problem:
+            return all_unknown(request, engine, stop_with_remedy(problem.cause, problem))
+
+        for model in models:
             question = replace(
                 follow_up(request, model, asked or names),
                 deadline=deadline,
@@ -139,13 +145,15 @@ class _Widening:
                 return replace(found, verdicts=verdicts, interrupted=is_interrupted)
         return None
 
+    def _wider_subject(self, factor: int, deadline: Deadline) -> Iterable[Model]:
+        """Binding actors or programs executes their code, so it counts against the time."""
+        with suppress(ModelMistake, UsageError), time_limit(deadline), interruptible(deadline):
+            return filter(None, [Checker.of(self._first.model).widened(self._first, factor)])
+        return ()
+
     def _wider_models(self, factor: int) -> Iterator[Model]:
         first = self._first
         model = first.model
-        if not Traits.of(model).has_editable_rules:
-            yield from filter(None, [Checker.of(model).widened(first, factor)])
-            return
-
         copies = iter([model])
         if model.counting or any(verdict.horizon for verdict in first.verdicts):  # a longer stall needs more room, too
             from conclave.checking.beyond.widening import widened_copies
