@@ -248,7 +248,7 @@ def explain_growth(result: Run) -> Run:
     assert isinstance(result.model, ActorSystem)
     numbering = result.model._tables.numbering
     causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
-    if not causes or result.is_complete:
+    if not causes or result.is_complete or numbering.behavior.config.is_widened:  # widening has a time of its own
         return result
     growth = probe_growth(numbering.behavior) or probe_rare_growth(numbering.behavior)
     if not growth:

@@ -328,7 +328,10 @@ class Numbering:
             messages = len(self.messages)
             bursts = needs.bursts
 
-            if last is None and self._is_stable:
+            if last is None and self.behavior.config.is_widened:  # the warm-up has not got as far as the limits
+                states *= 64
+                messages *= 16
+            elif last is None and self._is_stable:
                 states *= 2
             elif last is None:  # the warm-up was still finding more
                 states *= 16

@@ -22,6 +22,7 @@ class _Limit(NamedTuple):
     kind: CutoffKind = CutoffKind.ENVIRONMENT
 
 
+_SOME_DRAWS = _Limit("for a sample of random values")
 _SOME_SETS = _Limit("for some orders of sets")
 _SOME_LISTINGS = _Limit("for some orders of listings")
 _SOME_JITTER = _Limit("for some values of a client's jitter")
@@ -30,8 +31,8 @@ _BRIEF_START = _Limit("if a server that starts turns a client away at most once"
 _LIMITS = {
     # Chance
     departures.ENDS_OF_RANGES: _Limit("for the ends of random ranges"),
-    departures.SAMPLED_DRAWS: _Limit("for a sample of random draws with over {count} options"),
-    departures.WIDE_IDS: _Limit("for one order of random ids"),
+    departures.SAMPLED_DRAWS: _SOME_DRAWS,
+    departures.WIDE_IDS: _SOME_DRAWS,
     departures.FRESH_IDS: _Limit("if a random id is out of use after {count} more", "fresh_values"),
     departures.HASH_SEEDS: _Limit("for {count} seeds of hash()", "hash_seeds"),
     departures.LIBRARY_HASHES: _Limit("for 1 seed of hash() in libraries"),
