@@ -25,7 +25,7 @@ class ComparedDurations:
     def __init__(self) -> None:
         self._longest = Duration(0)
         self._first: dict[Site, tuple[int, float]] = {}
-        self._gaps: dict[tuple[Site, float, bool], dict[int, float]] = {}
+        self._gaps: dict[tuple[Site, float, bool, bool], dict[int, float]] = {}
         """For each side of a threshold, how near a value has come to it at each time."""
 
     def note(self, site: Site, seconds: float) -> None:
@@ -38,9 +38,9 @@ class ComparedDurations:
         if seconds <= NEVER and (now < first or (now == first and seconds > longest)):
             self._first[site] = now, seconds
 
-    def note_gap(self, site: Site, now: int, value: float, threshold: float) -> None:
-        """Note a comparison of numbers that may or may not be durations."""
-        key = site, threshold, value < threshold
+    def note_gap(self, site: Site, now: int, value: float, threshold: float, *, is_own: bool) -> None:
+        """Note a comparison of a number that may be an age in an unknown unit."""
+        key = site, threshold, value < threshold, is_own
         if key in self._gaps or len(self._gaps) < _MAX_THRESHOLDS:
             gaps = self._gaps.setdefault(key, {})
             gaps[now] = min(gaps.get(now, math.inf), abs(threshold - value))
@@ -51,18 +51,24 @@ class ComparedDurations:
 
     def longest(self) -> Duration:
         found = [_duration(site, seconds) for site, (_, seconds) in self._first.items()]
-        for (site, _, _), gaps in self._gaps.items():
-            found += [_duration(site, seconds) for seconds in _times_to_close(gaps) if seconds <= NEVER]
+        for (site, _, _, is_own), gaps in self._gaps.items():
+            found += [_duration(site, seconds) for seconds in _times_to_close(gaps, is_own) if seconds <= NEVER]
         return longest_of(*found, self._longest)
 
 
-def _times_to_close(gaps: dict[int, float]) -> Iterator[float]:
-    """Yield the seconds in which a gap closes that has shrunk twice in a row at the speed of a clock."""
+def _times_to_close(gaps: dict[int, float], is_own: bool) -> Iterator[float]:
+    """Yield the seconds in which a gap would close that has shrunk twice in a row at one speed.
+
+    In the program's own code an age may have any scale. Libraries count much else, so it has to be a clock's speed.
+    """
     points = sorted(gaps.items())
     speeds = [(gap, (gap - next_gap) * 1000 / (then - now)) for (now, gap), (then, next_gap) in pairwise(points)]
     for (gap, speed), (_, next_speed) in pairwise(speeds):
-        if math.isclose(speed, next_speed, rel_tol=_TOLERANCE):
-            yield from (gap / unit for unit in UNITS if math.isclose(speed, unit, rel_tol=_TOLERANCE))
+        if speed <= 0 or not math.isclose(speed, next_speed, rel_tol=_TOLERANCE):
+            continue
+        unit = next((unit for unit in UNITS if math.isclose(speed, unit, rel_tol=_TOLERANCE)), None)
+        if unit or is_own:
+            yield gap / (unit or speed)
 
 
 def _duration(site: Site, seconds: float) -> Duration:

@@ -49,7 +49,7 @@ class World:
     """How many options of a choice let a thread go on. With more, a random step is preempted later."""
 
     follows_gaps: ClassVar[bool] = True
-    """Whether to note all comparisons of numbers, to find those that time will decide."""
+    """Whether to follow the comparisons of ages whose unit is unknown, to find when time will decide them."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._last_tick = values["last_tick"]

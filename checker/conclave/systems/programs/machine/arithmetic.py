@@ -42,7 +42,7 @@ def observe_operator(node: ast.AST, file: str, number: int, is_own: bool) -> Non
     operators = _OWN_OPERATORS if is_own else _SHIFTS
 
     def observed(value: ast.expr, operator: int | None) -> ast.expr:
-        details: Any = (file, getattr(node, "lineno", 1), number), operator
+        details: Any = (file, getattr(node, "lineno", 1), number), operator, is_own
         name = ast.copy_location(ast.Name(HIDDEN + operand.__name__, ast.Load()), value)
         constants = [ast.copy_location(ast.Constant(detail), value) for detail in details]
         return ast.copy_location(ast.Call(name, [value, *constants], []), value)
@@ -58,7 +58,7 @@ def observe_operator(node: ast.AST, file: str, number: int, is_own: bool) -> Non
             node.comparators = [observed(other, _ORDER) for other in others]
 
 
-def operand(value: Any, site: Site, operator: int | None) -> Any:
+def operand(value: Any, site: Site, operator: int | None, is_own: bool) -> Any:
     """Return ``value``. ``operator`` is the one on its left, if any."""
     machine = Machine.current
     if machine is None or not machine.world.is_absolute or machine.process is None or machine.is_quiet:
@@ -76,7 +76,7 @@ def operand(value: Any, site: Site, operator: int | None) -> Any:
         if operator == _MINUS:
             machine.last_age = _Quantity(left.value - right.value, left.unit)
     elif operator == _ORDER:
-        _note_comparison(machine, site, left, right)
+        _note_comparison(machine, site, left, right, is_own)
     elif left.ahead is not None:
         _note_shift(machine, site, left, right, operator)
     elif right.ahead is not None and operator == _PLUS:
@@ -92,13 +92,13 @@ def _note_shift(machine: Machine, site: Site, stamp: _Quantity, amount: _Quantit
         machine.world.compared.note(site, min(seconds, stamp.ahead + seconds))
 
 
-def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quantity) -> None:
+def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quantity, is_own: bool) -> None:
     world = machine.world
     age = machine.last_age
     machine.last_age = None
     if left.ahead is not None or right.ahead is not None:
         return  # such as the 0 that stands for "never"
-    if age is None and not (left.unit or right.unit or world.follows_gaps):
+    if age is None and not (left.unit or right.unit):
         return
 
     for one, other in ((left, right), (right, left)):
@@ -106,8 +106,8 @@ def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quan
         is_age = age is not None and age.value and one.value and abs(abs(one.value) - abs(age.value)) < 5e-7
         if unit := age.unit if is_age else one.unit:
             world.compared.note_operand(site, machine.now, abs(other.value) / unit)
-        if world.follows_gaps:
-            world.compared.note_gap(site, machine.now, one.value, other.value)
+        if age is not None and world.follows_gaps:  # the age may have been scaled or rounded
+            world.compared.note_gap(site, machine.now, one.value, other.value, is_own=is_own)
 
 
 def _quantity(value: Any, machine: Machine) -> _Quantity | None:

@@ -53,7 +53,7 @@ def take_step(server: Server, state: State | None, event: tuple[Any, ...]) -> St
     world.compared.note(STORE, result.longest_compared / 1000)
     if world.follows_gaps:
         for value, threshold in result.compared_numbers:
-            world.compared.note_gap(STORE, process.time, value, threshold)
+            world.compared.note_gap(STORE, process.time, value, threshold, is_own=False)
     # One more tick tells the server that a timestamp is older than the memory.
     process.lasting_span = 0 if result.span is None else -(-result.span // world.tick) + 1
 
