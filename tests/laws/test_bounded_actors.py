@@ -1,14 +1,22 @@
-"""A bound that stops time gives actors and programs no ✓ that a wider one takes back."""
+"""A bug beyond a limit gets actors and programs no ✓, and wider limits find it with a run that replays."""
 
+from pathlib import Path
 from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
-from tests.laws.relations import require
+from conclave import check
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.saved.replaying import replay_saved
+from conclave.checking.saved.saved_run import read_saved_run, save
+from conclave.semantics.results.verdict import Outcome, Run
 from tests.random_cases import some
 
-pytestmark = pytest.mark.soundness
+pytestmark = [
+    pytest.mark.soundness,
+    pytest.mark.usefixtures("short_audit"),
+    pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning"),
+]
 
 STANDBY = """
 from conclave import Actor, Param
@@ -142,57 +150,104 @@ class M(Actor):
         return self.pings <= self.bound
 """
 
+LATE_PROGRAM = """
+import time
+
+from conclave import Param, Program
+
+
+class M(Program):
+    n = Param(2)
+
+    def main(self):
+        start = int(time.time())
+        while self.me and int(time.time()) - start != {count}:
+            time.sleep(1)
+        self.leader = self.me
+"""
+
+PINGS = FOLLOWER.format(count_ping="self.pings += 1", stamp=0, count="{count}")
 KINDS = {
-    "numbered pings": (FOLLOWER.format(count_ping="self.pings += 1", stamp=0, count="{count}"), {"partitions": 1}),
-    "numbered heartbeats": (STANDBY, {"partitions": 1}),
-    "silent attempts": (CANDIDATE, {}),
-    "refused attempts": (REFUSED, {}),
-    "program": (PROGRAM, {}),
+    "numbered pings": (PINGS, {"n": 2, "partitions": 1}, "pings"),
+    "numbered heartbeats": (STANDBY, {"partitions": 1}, "number"),
+    "silent attempts": (CANDIDATE, {}, "term"),
+    "refused attempts": (REFUSED, {}, "term"),
+    "program": (PROGRAM, {}, "term"),
 }
+
+
+def written(folder: Path, source: str) -> Path:
+    path = folder / "model.py"
+    path.write_text(source)
+    return path
+
+
+def checked(path: Path, **parameters: object) -> Run:
+    return check(path, properties=["uniqueness"], engine="explorer", **parameters)
+
+
+def limits_of(run: Run) -> list[str]:
+    verdict = run.verdict("uniqueness")
+    assert verdict.outcome is Outcome.HOLDS
+    return [cutoff.text for cutoff in verdict.bounded_by]
+
+
+def assert_refuted(path: Path, wider: int, **parameters: int) -> None:
+    """The saved run has to replay in the model with the narrow limits, as in a suite."""
+    run = checked(path, wider=wider, **parameters)
+    file = path.with_suffix(".json")
+    file.write_text(save(run, run.violated["uniqueness"]).text(path.parent))
+
+    parameters.pop("bounded", None)
+    replayed = replay_saved(find_model(str(path))(**parameters), read_saved_run(file))
+    assert replayed.verdict is not None, replayed.reason
+    assert replayed.verdict.outcome is Outcome.VIOLATED
 
 
 @pytest.mark.parametrize("seed", some(range(4), 1))
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_narrow_bound_hides_no_second_leader(kind: str, seed: int) -> None:
+def test_a_second_leader_beyond_is_within(tmp_path: Path, kind: str, seed: int) -> None:
     random = Random(f"{kind} {seed}")
-    count = random.randint(8, 25)
-    source, faults = KINDS[kind]
-    question = Question(source.format(count=count)).given(**faults).about("uniqueness")
-    assert answer(question.given(bound=count + 2)).verdicts["uniqueness"] == VIOLATED
-    narrow = question.given(bound=random.randint(1, 5))
-    require(answer(narrow).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", narrow)
-
-
-@pytest.mark.parametrize("source", [STANDBY.format(count=5), CANDIDATE.format(count=-1)], ids=["standby", "candidate"])
-def test_a_bound_that_hides_nothing_leaves_the_proof(source: str) -> None:
-    question = Question(source).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+    source, faults, variable = KINDS[kind]
+    path = written(tmp_path, source.format(count=random.randint(8, 25)))
+    bound = random.randint(1, 5)
+    assert limits_of(checked(path, bound=bound, **faults)) == [f"while {variable} <= {bound}"]
+    assert_refuted(path, 4, bound=bound, **faults)
 
 
 @pytest.mark.parametrize("count", some([12, 9, 20], 1))
-def test_the_last_tick_lies_beyond_a_count_of_missed_answers(count: int) -> None:
-    source = FOLLOWER.format(count_ping="", stamp="self.now()", count=count)
-    question = Question(source).given(n=2, partitions=1).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+def test_a_second_leader_beyond_the_last_tick(tmp_path: Path, count: int) -> None:
+    path = written(tmp_path, FOLLOWER.format(count_ping="", stamp="self.now()", count=count))
+    assert limits_of(checked(path, n=2, partitions=1, bounded=True)) == ["up to tick 8"]
+    assert_refuted(path, 4, n=2, partitions=1, bounded=True)
+
+
+def test_a_second_leader_beyond_the_last_tick_of_a_program(tmp_path: Path) -> None:
+    path = written(tmp_path, LATE_PROGRAM.format(count=15))
+    assert limits_of(checked(path, last_tick=5, bounded=True)) == ["up to 5 s"]
+    assert_refuted(path, 4, last_tick=5, bounded=True)
 
 
 @pytest.mark.parametrize("count", some([20, 9, 14], 1))
-def test_a_full_link_hides_no_late_answer(count: int) -> None:
-    question = Question(FOLLOWER.format(count_ping="", stamp=0, count=count)).given(pauses=1).about("uniqueness")
-    assert answer(question.given(n=2, room=count + 1)).verdicts["uniqueness"] == VIOLATED
-    narrow = question.given(room=2)
-    require(answer(narrow).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", narrow)
+def test_a_second_leader_beyond_a_full_link(tmp_path: Path, count: int) -> None:
+    path = written(tmp_path, FOLLOWER.format(count_ping="", stamp=0, count=count))
+    assert limits_of(checked(path, n=2, pauses=1, room=2)) == ["with at most 2 messages on a link"]
+    assert_refuted(path, 16, n=2, pauses=1, room=2)
 
 
-@pytest.mark.parametrize("count", some([300, 150, 1000], 1))
-def test_a_count_of_refusals_gets_no_proof_however_far_it_goes(count: int) -> None:
-    source = REFUSED.replace("refusals = 0", "refusals = {count}").replace("refusals += 1", "refusals -= 1")
-    question = Question(source.replace("== {count}", "== 0").format(count=count)).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == UNKNOWN, "uniqueness is not unknown", question)
+def test_the_loop_refutes_unasked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CONCLAVE_WIDENING_SECONDS", "600")
+    assert list(checked(written(tmp_path, CANDIDATE.format(count=12))).violated) == ["uniqueness"]
 
 
-@pytest.mark.parametrize("habit", ['self.set_timer("campaign", 2**self.term)', "self.previous = self.term - 1"])
-def test_neither_a_backoff_nor_an_earlier_term_is_taken_for_a_count(habit: str) -> None:
-    source = CANDIDATE.format(count=-1).replace("\n    def is_within", f"        {habit}\n\n    def is_within")
-    question = Question(source).given(crashes=1).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == HOLDS, "uniqueness does not hold", question)
+def test_a_bug_that_no_search_reaches_gets_no_proof(tmp_path: Path) -> None:
+    path = written(tmp_path, REFUSED.format(count=1000))
+    verdict = checked(path, wider=4).verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert "no violation while term <= 3" in verdict.reason
+    assert "--wider drops is_within" in verdict.reason
+
+
+def test_states_that_end_beyond_is_within_get_a_proof(tmp_path: Path) -> None:
+    source = CANDIDATE.format(count=12).replace("self.leader = self.me", "self.leader = 0")
+    assert limits_of(checked(written(tmp_path, source), wider=4)) == []

@@ -5,7 +5,7 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, GaveUp
 from conclave.checking.loading.find_model import find_model
 from conclave.semantics.results.limits import LimitKind
 from conclave.systems.actors.durations import longest_duration
@@ -63,3 +63,14 @@ def test_the_last_tick_is_beyond_twice_the_duration_or_the_verdict_is_unknown(tm
 
     verdict = check(path, n=2, last_tick=20).verdict("uniqueness")
     assert verdict.cause is Cause.HORIZON and "give last_tick=21" in verdict.reason
+
+
+def test_long_runs_that_run_out_of_time_leave_the_verdict(tmp_path, monkeypatch):
+    def give_up(request, model, search):
+        request.deadline.is_cancelled = True
+        raise GaveUp("out of time")
+
+    monkeypatch.setattr("conclave.systems.actors.horizon.simulate", give_up)
+    run = check(takeover(tmp_path, "False", 1), n=2)
+    assert run.verdict("uniqueness").qualifier == " up to tick 8"
+    assert run.is_cut_short and not run.interrupted

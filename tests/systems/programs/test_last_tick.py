@@ -1,11 +1,11 @@
-"""In absolute time, nothing holds before the longest duration has passed twice and the long runs have ended."""
+"""In absolute time, nothing holds before the longest duration has passed twice. Long runs look beyond that."""
 
 from random import Random
 
 import pytest
 
 from conclave import check
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, GaveUp
 from conclave.base.worker import WorkerFailed
 from conclave.semantics.results.limits import LimitKind
 from conclave.systems.programs.live import simulation
@@ -71,10 +71,12 @@ def test_a_duration_is_found_in_any_unit_and_form(tmp_path):
     assert found == pytest.approx(expected, abs=1.1)  # the first comparison comes after a second
 
 
-def test_periods_and_counts_of_rounds_are_durations_and_other_numbers_are_not(tmp_path):
+def test_periods_and_scaled_ages_are_durations_and_other_numbers_are_not(tmp_path):
     expected = {
         "now // 60 % 2": 60,
-        "3 * k > 90": 30,
+        "3 * (now - first) > 93": 30,
+        "3 * k > 90": 1,
+        "k > 90": 1,
         "(datetime.now() - datetime.fromtimestamp(last)).total_seconds() > 40": 40,
         "now - 0 > 5": 1,
         "len(str(now)) > 65536": 1,
@@ -104,6 +106,7 @@ def test_the_search_goes_beyond_twice_the_duration(tmp_path):
     run = check(takeover(tmp_path, "time.time() < start - 15"), n=2)
     assert run.holds and any("last_tick=31" in line for line in run.assumptions)
     assert [limit.kind for limit in run.verdict("uniqueness").limits] == [LimitKind.LAST_TICK]
+    assert run.verdict("uniqueness").qualifier == " up to 31 s"
 
 
 @pytest.mark.parametrize(("seconds", "given"), [(7200, {}), large(15, {"last_tick": 30})])
@@ -142,9 +145,19 @@ def test_a_long_fault_finds_a_duration_that_no_operator_shows(tmp_path):
     assert list(check(path, n=2, pauses=1, last_tick=5, engine="explorer").violated) == ["uniqueness"]
 
 
-def test_a_wait_that_begins_after_the_last_tick_counts(tmp_path):
+def test_a_wait_that_begins_after_the_last_tick_casts_no_doubt(tmp_path):
     path = write_program(tmp_path, "int(time.time())\n" + "time.sleep(1)\n" * 20 + "time.sleep(30)")
-    assert "give last_tick=61" in check(path, n=1).verdict("no model error").reason
+    assert check(path, n=1).verdict("no model error").qualifier == " up to 12 s"
+
+
+def test_long_runs_that_give_up_leave_the_verdict(tmp_path, monkeypatch):
+    def give_up(*arguments, **options):
+        raise GaveUp("out of time")
+
+    monkeypatch.setattr(simulation, "run_plainly", give_up)
+    run = check(takeover(tmp_path, "False"), n=2, engine="explorer")
+    assert run.verdict("uniqueness").qualifier == " up to 12 s"
+    assert "the live runs beyond the last tick have not ended" in run.notes
 
 
 def test_nothing_holds_if_the_long_runs_fail(tmp_path, monkeypatch):
@@ -164,6 +177,7 @@ def test_a_leader_changes_after_the_last_step(tmp_path):
     """
     path = write_program(tmp_path, "self.start = int(time.time())", members=members)
     assert list(check(path, n=2).violated) == ["uniqueness"]
+    assert check(path, n=2, last_tick=5, bounded=True).verdict("uniqueness").qualifier == " up to 5 s"
 
 
 def reason_with_store(directory, main, library, server):

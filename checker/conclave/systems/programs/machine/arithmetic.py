@@ -35,6 +35,7 @@ class _Quantity:
     value: float
     unit: int | None = None
     ahead: float | None = None
+    compared_at: Site | None = None
 
 
 def observe_operator(node: ast.AST, file: str, number: int, is_own: bool) -> None:
@@ -92,10 +93,19 @@ def _note_shift(machine: Machine, site: Site, stamp: _Quantity, amount: _Quantit
         machine.world.compared.note(site, min(seconds, stamp.ahead + seconds))
 
 
+def _age_at(machine: Machine, site: Site) -> _Quantity | None:
+    """The latest age belongs to the next comparison, which may be a chain such as ``0 <= age < lease``."""
+    age: _Quantity | None = machine.last_age
+    if age is None or age.compared_at not in (None, site):
+        machine.last_age = None
+        return None
+    age.compared_at = site
+    return age
+
+
 def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quantity, is_own: bool) -> None:
     world = machine.world
-    age = machine.last_age
-    machine.last_age = None
+    age = _age_at(machine, site)
     if left.ahead is not None or right.ahead is not None:
         return  # such as the 0 that stands for "never"
     if age is None and not (left.unit or right.unit):
