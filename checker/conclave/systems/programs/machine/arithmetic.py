@@ -114,7 +114,7 @@ def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quan
     for one, other in ((left, right), (right, left)):
         # An age of 0 is the same in any unit. A float keeps a timestamp only to a microsecond.
         is_age = age is not None and age.value and one.value and abs(abs(one.value) - abs(age.value)) < 5e-7
-        if unit := age.unit if is_age else one.unit:
+        if unit := age.unit if age and is_age else one.unit:
             world.compared.note_operand(site, machine.now, abs(other.value) / unit)
         if age is not None and world.follows_gaps:  # the age may have been scaled or rounded
             world.compared.note_gap(site, machine.now, one.value, other.value, is_own=is_own)
