@@ -17,8 +17,6 @@ class Safeguard(Enum):
     FAILED_ROUNDS = auto()
     DOOMED = auto()
     CUT_TRAP = auto()
-    COUNTED_LOOP = auto()
-    HIDDEN_VIOLATION = auto()
     LACK_OF_CHOICES = auto()
     END_OF_RANGE = auto()
     SECOND_OPINION = auto()
@@ -26,16 +24,13 @@ class Safeguard(Enum):
     LASTING_TIES = auto()
     TIED_OUTAGES = auto()
     STOPPED_TIME = auto()
-    SHORT_STALL = auto()
 
 
 _RELEASES = {
     "0.3.0": "NO_PROGRESS",
-    "0.8.0": "NO_FAIR_RUN FLAPPING COUNTED_LOOP",
-    "0.9.0": "DOOMED CUT_TRAP HIDDEN_VIOLATION LACK_OF_CHOICES SECOND_OPINION STARVATION",
-    "0.10.0": (
-        "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES STOPPED_TIME SHORT_STALL"
-    ),
+    "0.8.0": "NO_FAIR_RUN FLAPPING",
+    "0.9.0": "DOOMED CUT_TRAP LACK_OF_CHOICES SECOND_OPINION STARVATION",
+    "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES STOPPED_TIME",
 }
 _RELEASE_OF = {Safeguard[name]: release for release, names in _RELEASES.items() for name in names.split()}
 
