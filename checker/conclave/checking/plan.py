@@ -138,6 +138,8 @@ def _widen(check: Check, run_check: Ask) -> None:
     from conclave.checking.further.silent_link import silent_link, start_silent_link
     from conclave.checking.further.wider_limits import wider_limits
 
+    if check.request.on_partial_result is not None and check.request.wider == 1:
+        check.request.on_partial_result(check.result)
     with asking("a silent link"):
         start_silent_link(check)
     check.result = decide(check.result, wider_limits(check, run_check))

@@ -66,4 +66,4 @@ def _refutations(check: Check, found: Run) -> Iterator[Evidence]:
         with interruptible(check.request.deadline):
             stalled = replay_as_stall(check.result.model, found, verdict)
         if stalled is not None:
-            yield Answer(stalled, Carries.RUNS)
+            yield Answer(replace(stalled, needs_wider_limits=True), Carries.RUNS)

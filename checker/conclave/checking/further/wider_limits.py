@@ -186,7 +186,8 @@ class _Widening:
                     yield CutShort(problem.cause is Cause.INTERRUPT)
                     return
                 if confirmed is not None:
-                    yield Answer(replace(confirmed, is_shortest=False, widening=verdict.widening), Carries.RUNS)
+                    wider = replace(confirmed, is_shortest=False, widening=verdict.widening, needs_wider_limits=True)
+                    yield Answer(wider, Carries.RUNS)
 
     def _confirmed(self, found: Run, verdict: Verdict) -> Verdict | None:
         """Return the verdict with a run of the user's model. One beyond a ``within`` may turn out to be spurious."""

@@ -65,7 +65,7 @@ def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
         return False
     if any(v.has_witness for v in (a, b)) and Outcome.MODEL_ERROR in (a.outcome, b.outcome):  # two runs of one model
         return False
-    if a.beyond or b.beyond:  # only a proof that is about all runs speaks of one beyond the horizon
+    if any(v.beyond or v.needs_wider_limits for v in (a, b)):  # only a proof about all runs speaks of such a run
         return any(v.outcome is Outcome.HOLDS and v.extent.method is Method.EVERY_N and not v.horizon for v in (a, b))
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True

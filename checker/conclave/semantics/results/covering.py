@@ -4,6 +4,8 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
@@ -41,6 +43,20 @@ def describe_limits(verdict: Verdict, known: Sequence[Verdict]) -> Iterator[str]
         is_named = limit.kind is LimitKind.TIMING or (verdict.is_proof and limit.kind is not LimitKind.MODEL_ERRORS)
         if not is_named and not (verdict.is_proof and is_lifted(limit, verdict, known)):
             yield f"up to the horizon: {limit.text}" if limit.is_horizon else f"only {limit.text}"
+
+
+def shared_cutoffs(verdicts: Iterable[Verdict]) -> tuple[Cutoff, ...]:
+    """Return the limits within which all of the proofs hold. Of two values for one limit, that is the lower."""
+    found = [(cutoff, _reach(verdict, cutoff)) for verdict in verdicts for cutoff in verdict.bounded_by]
+    lowest = {cutoff.kind: min(reach for other, reach in found if other.kind is cutoff.kind) for cutoff, _ in found}
+    return tuple(dict.fromkeys(cutoff for cutoff, reach in found if reach == lowest[cutoff.kind]))
+
+
+def _reach(proof: Verdict, cutoff: Cutoff) -> float:
+    if cutoff.kind is CutoffKind.EARLY_TIMEOUTS:
+        early = (one for one in proof.assumptions if one.kind is AssumptionKind.EARLY_TIMEOUTS)
+        return min(one.covered for one in early if one.covered is not None)
+    return proof.widening if cutoff.can_be_widened else 1
 
 
 def is_lifted(limit: Limit, proof: Verdict, known: Sequence[Verdict]) -> bool:

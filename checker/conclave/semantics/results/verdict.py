@@ -163,6 +163,8 @@ class Verdict:
     """The proof within the first limits, if this one has the wider ones that the time for widening has reached."""
     widening: int = 1
     """The factor by which the limits were widened in the search that has this verdict."""
+    needs_wider_limits: bool = False
+    """Whether the first limits hide the counterexample. The time for widening then decides which search finds one."""
 
     def __post_init__(self) -> None:
         cause = None
