@@ -174,6 +174,7 @@ def check_faults(
         name, cls = _resolve_model(model)
         if isinstance(model, Model):
             raise UsageError(f"{name} has its parameters already: give the class, so that each row can choose others")
+        wider = _take_setting(cls, parameters, "wider", 1)
         _reject_misplaced_arguments(cls, parameters)
         if isinstance(model, type):
             name = _command_line_name(model)
@@ -181,7 +182,8 @@ def check_faults(
         values = parse_parameters(cls, ()) | parameters_from_keywords(cls, parameters)
         names = (properties,) if isinstance(properties, str) else tuple(properties)
         max_bytes = default_memory() if memory is None else parse_memory(memory)
-        schedule = FaultSchedule(Question(cls, name, values, frozenset(parameters), names), pairs, max_bytes, threads)
+        question = Question(cls, name, values, frozenset(parameters), names, wider=wider)
+        schedule = FaultSchedule(question, pairs, max_bytes, threads)
         load_kernels()
 
     table = schedule.run(deadline)

@@ -7,11 +7,13 @@ steps. Most keys for the optional parts of a verdict are left out if there is no
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.verdict import Bound, Cost, Run, Statistics, Verdict
 from conclave.semantics.traces.shown_variables import hidden_names
@@ -112,7 +114,7 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             "limits": [{"kind": limit.kind.value, "text": limit.text} for limit in verdict.stated_extent.limits],
             "confirmed": verdict.extent.is_confirmed,
         },
-        "bounded_by": [{"kind": cutoff.kind.value, "text": cutoff.text} for cutoff in verdict.bounded_by],
+        "bounded_by": cutoffs_as_list(verdict.bounded_by),
         "assumptions": [
             {"kind": one.kind.value, "subject": one.subject, "text": str(one)} for one in verdict.assumptions
         ],
@@ -149,6 +151,10 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     if verdict.certificate:
         data["certificate"] = str(verdict.certificate)
     return data
+
+
+def cutoffs_as_list(cutoffs: Iterable[Cutoff]) -> list[dict[str, str]]:
+    return [{"kind": cutoff.kind.value, "text": cutoff.text} for cutoff in cutoffs]
 
 
 def _condition_as_dict(condition: Condition) -> dict[str, Any]:

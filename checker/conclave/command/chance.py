@@ -66,6 +66,7 @@ def run(args: argparse.Namespace) -> int:
             memory=memory,
             deadline=deadline,
             options=options,
+            widening_seconds=0,
             on_progress=live.watch,
         )
         result = run_engine(request)

@@ -13,6 +13,7 @@ import json
 import re
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -49,6 +50,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--only", metavar="WORDS", help="only configurations whose name contains WORDS")
     command.add_argument("--property", action="append", default=[], metavar="NAME", help="check this property only")
     command.add_argument("--record", action="store_true", help="write the results into the suites")
+    command.add_argument("--require-proof", action="store_true", help="fail if a property holds only within limits (◐)")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G")
 
     command.add_argument(
@@ -177,6 +179,8 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
     chosen = [config for config in listed if (args.only or "").lower() in f"{config.model} {config.name}".lower()]
     if args.property:
         chosen = [config for config in chosen if selected_properties(config, args.property)]
+    if args.require_proof:
+        chosen = [replace(config, require_proof=True) for config in chosen]
     configurations = [config for config in chosen if args.large or not config.large]
     left_out = LeftOut(large=len(chosen) - len(configurations), unchosen=len(listed) - len(chosen))
 

@@ -43,6 +43,8 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="cores that the rows share (default: all)")
+    command.add_argument("--wider", type=int, default=1, metavar="K", help="search K times the limits of a ◐")
+    command.add_argument("--require-proof", action="store_true", help="fail if a row holds only within limits (◐)")
     command.add_argument("--json", action="store_true", help="print the table as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page with the table and its counterexamples")
     command.add_argument("--suite", metavar="FILE.toml", help="write the rows as a new suite for conclave check")
@@ -75,6 +77,7 @@ def run(args: argparse.Namespace) -> int:
             properties=tuple(args.property),
             renderers=_renderers(args),
             records=args.suite is not None,
+            wider=args.wider,
         )
         schedule = FaultSchedule(question, args.pairs, memory, args.threads)
         load_kernels(quiet=args.json)
@@ -88,7 +91,7 @@ def run(args: argparse.Namespace) -> int:
             schedule.plan.title, schedule.plan.candidates, deadline, schedule.plan.has_outages
         ) as display:
             table = schedule.run(deadline, display.show_row, display.show_status)
-        display.show_end(table)
+        display.show_end(table, args.require_proof)
 
     if args.report is not None:
         from conclave.command.reports.fault_page import fault_report
@@ -100,7 +103,7 @@ def run(args: argparse.Namespace) -> int:
 
     if any(row.outcome is Outcome.MODEL_ERROR and not row.violations for row in table.rows):
         return EXIT_USAGE
-    return EXIT_OK if table.holds else EXIT_FAILED
+    return EXIT_OK if table.holds and not (args.require_proof and table.bounded) else EXIT_FAILED
 
 
 def _renderers(args: argparse.Namespace) -> dict[str, Renderer]:
@@ -163,6 +166,8 @@ def table_as_dict(model: str, table: FaultTable) -> dict[str, Any]:
 
 
 def _row_as_dict(row: FaultRow) -> dict[str, Any]:
+    from conclave.command.as_json import cutoffs_as_list
+
     violated = {
         violation.property: {key: asdict(violation)[key] for key in ("steps", "reason", "command")}
         for violation in row.violations
@@ -178,6 +183,7 @@ def _row_as_dict(row: FaultRow) -> dict[str, Any]:
             name: [{"kind": limit.kind.value, "text": limit.text} for limit in limits]
             for name, limits in row.limits.items()
         },
+        "bounded_by": cutoffs_as_list(row.bounded_by),
         "never_enabled": list(row.never_enabled),
         "unknown": list(row.undecided),
         "not_checked": dict(row.left_out),

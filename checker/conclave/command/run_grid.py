@@ -14,7 +14,7 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.command.as_json import run_as_dict
+from conclave.command.as_json import cutoffs_as_list, run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
@@ -27,6 +27,7 @@ from conclave.regression.suites.grid import Cell, Grid
 from conclave.regression.suites.result_cache import check_changed
 from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 from conclave.semantics.results.covering import describe_limits
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome
 
@@ -61,7 +62,8 @@ def run_grid(args: argparse.Namespace, model: type[Model], grid: Grid, options: 
         else:
             print("\n".join([grid.title, "", *_table(grid), "", *map(wrap_text, _remarks(args, grid))]))
     announce_report(args)
-    return EXIT_OK if all(cell.outcome is Outcome.HOLDS for cell in cells) else EXIT_FAILED
+    lacks_proof = args.require_proof and any(cell.bounded_by for cell in cells)
+    return EXIT_OK if all(cell.outcome is Outcome.HOLDS for cell in cells) and not lacks_proof else EXIT_FAILED
 
 
 def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: dict[str, Any]) -> None:
@@ -70,7 +72,7 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
     if engine == EXPLORER:
         options["exhaustive"] = False  # a grid records no sizes, so a violation may end the search
     configurations = [
-        replace(one, engine=engine, options=options, seconds=args.seconds, bounded=args.bounded)
+        replace(one, engine=engine, options=options, seconds=args.seconds, bounded=args.bounded, wider=args.wider)
         for one in grid.configurations(model)
     ]
 
@@ -108,6 +110,10 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     if any(cell.run is not None and cell.run.failover and cell.run.failover.excludes_ties for cell in cells):
         yield "where ties can prolong an outage without end, it is about the outages without a tie"
 
+    bounded = [cell for cell in cells if cell.bounded_by]
+    yield from _grouped(bounded, lambda cell: [f"{cell.sign} holds {describe_cutoffs(cell.bounded_by)}"])
+    if bounded and args.require_proof:
+        yield f"--require-proof: no proof without limits in {plural(len(bounded), 'cell')}"
     yield from _assumed(holding)
     yield from _grouped(holding, _limits)
     yield from _grouped([cell for cell in cells if cell.failures], _failures)
@@ -116,6 +122,7 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     yield from _grouped(cells, _warnings)
     if (border := grid.at_border()) is not None:
         options = ["--property", border.failures[0].property, *["--bounded"] * args.bounded]
+        options += ["--wider", str(args.wider)] * (args.wider > 1)
         options += ["--engine", args.engine] if args.engine else []
         yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
 
@@ -127,18 +134,18 @@ def _assumed(cells: list[Cell]) -> Iterator[str]:
     forms = {phrase: re.sub(r" \d[\d.]*\b", " …", phrase) for own in phrases.values() for phrase in own}
     counts = Counter(forms.values())
     shared = {phrase: f"{form}, depending on the cell" for phrase, form in forms.items() if counts[form] > 1}
-    return _grouped(cells, lambda cell: [f"✓ assumed: {shared.get(one, one)}" for one in phrases[cell.label]])
+    return _grouped(cells, lambda cell: [f"{cell.sign} assumed: {shared.get(one, one)}" for one in phrases[cell.label]])
 
 
 def _limits(cell: Cell) -> Iterator[str]:
     assert cell.run is not None
     verdicts = cell.run.verdicts
     for proof in (verdict for verdict in verdicts if verdict.is_proof):
-        yield from (f"✓ covered: {phrase}" for phrase in describe_limits(proof, verdicts))
+        yield from (f"{cell.sign} covered: {phrase}" for phrase in describe_limits(proof, verdicts))
         if proof.is_almost_sure and not proof.vacuous:
-            yield f"✓ {proof.property}: with probability 1"
+            yield f"{proof.sign} {proof.property}: with probability 1"
     if beyond := [verdict.property for verdict in verdicts if verdict.is_proved_beyond and not verdict.vacuous]:
-        yield f"✓ also proved beyond the horizon: {', '.join(beyond)}"
+        yield f"{cell.sign} also proved beyond the horizon: {', '.join(beyond)}"
     if vacuous := [verdict.property for verdict in verdicts if verdict.vacuous]:
         yield f"{VACUOUS_SIGN} vacuous: {', '.join(vacuous)}"
 
@@ -165,4 +172,6 @@ def _grouped(cells: list[Cell], remarks_on: Callable[[Cell], Iterable[str]]) -> 
 
 def _as_dict(cell: Cell) -> dict[str, Any]:
     data = {"cell": cell.label, "outcome": cell.outcome.value, "reason": "" if cell.failures else cell.obstacle}
-    return data if cell.run is None else data | run_as_dict(simplify_traces(cell.run, may_search=False))
+    if cell.run is not None:
+        data |= run_as_dict(simplify_traces(cell.run, may_search=False))
+    return data | {"bounded_by": cutoffs_as_list(cell.bounded_by)}

@@ -7,9 +7,10 @@ from collections.abc import Iterator, Sequence
 from conclave.base.deadline import Deadline
 from conclave.command.progress import StatusLine
 from conclave.command.show_scope import join_lines, joined, named_lines, phrases_by_subject
-from conclave.command.show_verdicts import mark, warning_text
+from conclave.command.show_verdicts import warning_text
 from conclave.command.terminal import colorize, labeled, reworded, terminal_width, wrap_text
 from conclave.regression.faults.rows import FaultRow, FaultTable
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome
@@ -62,7 +63,8 @@ class FaultDisplay:
         time, without_ties, _ = str(row.outage or "").partition(f" {WITHOUT_TIES}")
         names = self._columns(row.fault, row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
-        caveat = f"; {', '.join(vacuous)} only vacuously" if vacuous else ""  # the limits follow the table
+        caveat = f" {describe_cutoffs(row.bounded_by)}" if row.bounded_by else ""  # the assumptions follow the table
+        caveat += f"; {', '.join(vacuous)} only vacuously" if vacuous else ""
         result = printable(reworded(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
             result += f" (checked: {printable(row.checked_text)})"
@@ -70,18 +72,18 @@ class FaultDisplay:
         # The lines are wrapped before they get colors, whose codes take no room.
         if self._has_columns():
             result += f"; the time is{without_ties}" if without_ties else ""
-            text = wrap_text(result, f"  {row.outcome.sign} {names}", len(names) + 4)
+            text = wrap_text(result, f"  {row.sign} {names}", len(names) + 4)
         else:
             names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
             result += f"; {_OUTAGE}: {row.outage}" if row.outage else ""
-            text = wrap_text(f"{names}: {result}", f"  {row.outcome.sign} ", _INDENT)
-        text = text.replace(row.outcome.sign, mark(row.outcome), 1)
+            text = wrap_text(f"{names}: {result}", f"  {row.sign} ", _INDENT)
+        text = text.replace(row.sign, colorize(row.sign, row.outcome), 1)
 
         if row.violations:  # a command is never wrapped, so that it can be copied
             text += f"\n{' ' * _INDENT}{printable(row.command)}"
         return text
 
-    def show_end(self, table: FaultTable) -> None:
+    def show_end(self, table: FaultTable, requires_proof: bool = False) -> None:
         lines = [warning_text(warning) for warning in table.warnings]
         lines.append(f"\n{table.summary}, {table.seconds:.1f} s")
 
@@ -99,6 +101,8 @@ class FaultDisplay:
         for reason, faults in table.not_tried_by_reason.items():
             lines.append(wrap_text(printable(f"{', '.join(faults)} ({reason})"), "not tried: "))
         lines += [*_limits(table), labeled("note", *map(printable, table.notes))]
+        if requires_proof and table.bounded:
+            lines.append(labeled("failed", f"--require-proof: no proof without limits for {', '.join(table.bounded)}"))
         print(join_lines(lines), flush=True)
 
 

@@ -28,8 +28,10 @@ from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import Entry, Status, Topic
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
-from conclave.semantics.results.verdict import VACUOUS_SIGN, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -170,6 +172,8 @@ def _run_options(config: Configuration) -> str:
         for name, value in config.options.items():
             if value is not False:
                 words += [f"--{name.replace('_', '-')}", *(() if value is True else [str(value)])]
+    words += ["--wider", str(config.wider)] * (config.wider > 1)
+    words += ["--require-proof"] * config.require_proof
     words += [word for name in config.only for word in ("--property", name)]
     return f" {shlex.join(words)}".rstrip()
 
@@ -256,8 +260,9 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
     expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
 
     parts = []
-    if holding:
-        parts.append(f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}{_qualifiers(holding)}")
+    for sign in (Outcome.HOLDS.sign, BOUNDED_SIGN):
+        if group := [verdict for verdict in holding if verdict.sign == sign]:
+            parts.append(f"{colorize(sign, Outcome.HOLDS)} {len(group)}{_qualifiers(group)}")
     if vacuous := sum(bool(verdict.vacuous) for verdict in result.verdicts):
         parts.append(f"{VACUOUS_SIGN} {vacuous} vacuous")
     if unrefuted := sum(map(is_unrefuted, result.verdicts)):
@@ -273,14 +278,15 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
 
 
 def _qualifiers(holding: Sequence[Verdict]) -> str:
-    """Count what limits the properties that hold: " (3 up to the horizon)"."""
+    """Name the limits that the properties share, and count the others: " up to term 3 (2 with probability 1)"."""
+    cutoffs = shared_cutoffs(holding)
+    scope = f" {describe_cutoffs(cutoffs)}" if cutoffs else ""
     counts = Counter[str]()
     for proof in (verdict for verdict in holding if verdict.is_proof):
         counts[" with probability 1"] += proof.is_almost_sure
-        counts[" up to the horizon"] += bool(proof.stated_extent.horizon)
-        counts.update(f" in {runs}" for runs in proof.extent.restrictions)
+        counts.update(f" in {runs}" for runs in proof.restrictions)
     text = ", ".join(f"{count}{qualifier}" for qualifier, count in counts.items() if count)
-    return f" ({text})" if text else ""
+    return f"{scope} ({text})" if text else scope
 
 
 def _name_and_length(verdict: Verdict) -> str:

@@ -27,10 +27,11 @@ def add_watch(command: argparse.ArgumentParser) -> None:
 
 
 def summarize(result: Run) -> Summary:
+    """Leave out what depends on the time for widening."""
     summary = {}
-    for verdict in result.verdicts:
+    for verdict in result.within_first_limits().verdicts:
         summary[verdict.property] = [verdict.outcome.value + verdict.qualifier]
-        if verdict.trace:
+        if verdict.trace and not verdict.needs_wider_limits:
             summary[verdict.property].append(plural(len(verdict.trace), "step"))
 
     if result.figures is not None:

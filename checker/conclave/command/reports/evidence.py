@@ -39,18 +39,27 @@ PALE_BARS_NOTE = "; pale: with the best scheduler"
 
 
 def outcome_badge(
-    verdict: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None
+    verdict: Verdict | Outcome,
+    href: str | None = None,
+    expected: bool = False,
+    title: str | None = None,
+    sign: str = "",
 ) -> Markup:
-    """Return a badge for the outcome. An ``expected`` outcome is never styled as an alarm."""
+    """Return a badge for the outcome. An ``expected`` outcome is never styled as an alarm.
+
+    sign: that of a row or a cell, which its outcome does not tell.
+    """
     outcome = verdict.outcome if isinstance(verdict, Verdict) else verdict
     style = _mark_style(outcome)
-    text = outcome.marked
+    text = f"{sign or outcome.sign} {outcome.value}"
     if expected:
         style += " expected"
     if isinstance(verdict, Verdict):
         text = f"{verdict.sign} {outcome.value}{verdict.qualifier}"
         if verdict.vacuous:
             style += " vacuous"
+        if verdict.bounded_by:
+            style += " bounded"
 
     return element("a" if href else "span", text, class_=style, href=href, title=title)
 

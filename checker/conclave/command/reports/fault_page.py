@@ -102,7 +102,7 @@ def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
 
     return element(
         "tr",
-        element("td", outcome_badge(row.outcome, href=f"#{row_id}")),
+        element("td", outcome_badge(row.outcome, href=f"#{row_id}", sign=row.sign)),
         element("th", row.fault, " ", element("code", row.switch_text, class_="muted"), scope="row"),
         element("td", f"without leader: {row.outage}" if row.outage else "", class_="muted") if has_outages else EMPTY,
         element("td", *result),
@@ -136,6 +136,6 @@ def _contents(row: FaultRow) -> Iterator[tuple[Markup, Markup]]:
         yield heading, join([element("p", element("code", violation.command)), counterexample])
 
     if not row.violations:
-        heading = element("h2", f"{row.fault} ", outcome_badge(row.outcome))
+        heading = element("h2", f"{row.fault} ", outcome_badge(row.outcome, sign=row.sign))
         overview = Markup(evidence.overview) if evidence else EMPTY
         yield heading, join([element("p", element("code", row.command)), paragraph(row.reason, "reason"), overview])

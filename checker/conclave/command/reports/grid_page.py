@@ -37,12 +37,13 @@ def grid_report(grid: Grid, remarks: Sequence[str]) -> str:
 
 
 def _table_cell(cell: Cell, cell_id: str) -> Markup:
-    failover = cell.text.removeprefix(cell.outcome.sign)
+    failover = cell.text.removeprefix(cell.sign)
     links = (
         element("div", element("a", one.property, href=f"#{_section_id(cell_id, k)}"))
         for k, one in enumerate(cell.failures)
     )
-    return element("td", outcome_badge(cell.outcome, href=f"#{cell_id}"), failover, *links, data_evidence=cell_id)
+    badge = outcome_badge(cell.outcome, href=f"#{cell_id}", sign=cell.sign)
+    return element("td", badge, failover, *links, data_evidence=cell_id)
 
 
 def _section_id(cell_id: str, failure: int) -> str:
@@ -50,7 +51,7 @@ def _section_id(cell_id: str, failure: int) -> str:
 
 
 def _contents(cell: Cell, cell_id: str) -> dict[str, tuple[Markup, Markup]]:
-    heading = element("h2", f"{cell.label} ", outcome_badge(cell.outcome))
+    heading = element("h2", f"{cell.label} ", outcome_badge(cell.outcome, sign=cell.sign))
     if cell.run is None:
         return {cell_id: (heading, paragraph(cell.obstacle, "reason"))}
 

@@ -22,7 +22,7 @@ from conclave.command.reports.text import describe_cost
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.semantics.results.coverage import UnreachedLines
 from conclave.semantics.results.scope_text import absent_faults
-from conclave.semantics.results.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, RuleStatistics, Run, Statistics, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import doc_summary, format_position
 
@@ -297,6 +297,8 @@ def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
     }
 
     parts = [element("span", outcome_badge(o, expected=True), " ", text) for o, text in meaning.items() if o in seen]
+    if any(verdict.bounded_by for row in rows for verdict in row.verdicts):
+        parts.append(element("span", outcome_badge(Outcome.HOLDS, sign=BOUNDED_SIGN), " within the limits named"))
     if any(not row.as_expected for row in rows):
         parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
     return element("div", *parts, class_="legend")

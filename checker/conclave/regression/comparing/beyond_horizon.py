@@ -1,4 +1,4 @@
-"""A proof that two versions agree ends at the horizon. Their verdicts do not, so both get the runs beyond it."""
+"""A comparison of two versions ends at their limits. Their verdicts do not, so both get the runs beyond these."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -7,8 +7,9 @@ from conclave.base.deadline import Cause
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.look import walk_beyond
 from conclave.checking.saved.replaying import replay_saved
-from conclave.checking.saved.saved_run import save
+from conclave.checking.saved.saved_run import has_counterexample, save
 from conclave.regression.comparing.difference import EnterTree
+from conclave.regression.suites.missed_violations import with_longer_widening
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.limits import Limit
@@ -25,13 +26,25 @@ def violations_beyond(request: Request, horizon: Sequence[Limit]) -> Run:
 
 
 def with_runs_of(other: Run, in_other: EnterTree, own: Run, in_own: EnterTree) -> Run:
-    """Add the counterexamples of ``other`` that ``own`` has as well, but that its random runs have missed."""
+    """Add the counterexamples of ``other`` that ``own`` has as well, but that its search has missed."""
     verdicts = {verdict.property: verdict for verdict in own.verdicts}
-    for verdict in other.verdicts:
+    for verdict in filter(has_counterexample, other.verdicts):
         name = verdict.property
-        if verdict.is_final and not verdicts[name].is_final:
+        if name in own.bounded or not verdicts[name].is_final:
             with in_other():
                 saved = save(other, verdict)
             with in_own():
-                verdicts[name] = replay_saved(own.model, saved).verdict or verdicts[name]
+                replayed = replay_saved(own.model, saved).verdict
+            if replayed is not None:
+                verdicts[name] = replace(replayed, needs_wider_limits=verdict.needs_wider_limits)
     return replace(own, verdicts=tuple(verdicts.values()))
+
+
+def with_wider_runs_of(other: Run, in_other: EnterTree, own: Run, in_own: EnterTree, request: Request) -> Run:
+    """Add the violations that only the widening of ``other`` has reached in time. ``request`` is that of ``own``."""
+    missed = tuple(v for v in other.verdicts if v.needs_wider_limits and v.property in own.bounded)
+    own = with_runs_of(replace(other, verdicts=missed), in_other, own, in_own)
+    with in_own():
+        longer = with_longer_widening(request, own, [v.property for v in missed if v.property in own.bounded])
+    request.deadline.is_interrupted |= longer.interrupted and not own.interrupted
+    return longer

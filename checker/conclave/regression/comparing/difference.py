@@ -317,7 +317,9 @@ def _has_other_outcome(before: Verdict | None, after: Verdict | None) -> bool:
 
 
 def _key(verdict: Verdict, with_length: bool) -> tuple[Outcome, int | None, bool]:
+    """Leave out what depends on the time for widening."""
     length = None
     if with_length and verdict.trace is not None and verdict.trace.loop_start is None:
-        length = verdict.trace.depth
-    return verdict.outcome, length, verdict.vacuous is not None
+        length = None if verdict.needs_wider_limits else verdict.trace.depth
+    first = verdict if verdict.narrower is None else verdict.narrower
+    return verdict.outcome, length, first.vacuous is not None

@@ -48,7 +48,7 @@ from conclave.regression.comparing.probabilities import has_random_choices
 from conclave.regression.comparing.timing import changed_durations, further_difference
 from conclave.regression.suites.compare import compare
 from conclave.regression.suites.dead_rules import dead_rules
-from conclave.regression.suites.deciding import decide
+from conclave.regression.suites.deciding import decide, with_expected_violations
 from conclave.regression.suites.earlier_questions import with_earlier_answers
 from conclave.regression.suites.excuses import with_excuses
 from conclave.regression.suites.ledger import Status, Topic
@@ -58,6 +58,8 @@ from conclave.regression.suites.weaker_proofs import limits_entry
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run
 
@@ -118,6 +120,10 @@ class Baseline:
     """The subjects in which the original differs from a suite of an earlier version."""
     is_settled_by_graph: bool = False
     zones: int = 0
+    limits: tuple[str, ...] = ()
+    """The artificial limits of the original's proofs."""
+    is_widened: bool = False
+    """Whether an expected violation needs wider limits. Otherwise no time is spent on these."""
 
 
 def run_mutants(
@@ -192,9 +198,10 @@ def _machines(cluster: str, seconds: float | None) -> Iterator[RayCluster | None
 
 def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
-    config = replace(configuration, bounds=None)
+    config = replace(configuration, bounds=None, require_proof=False)
     request = _request(find_model(config.model), config)
-    result = _check(request, config)
+    first = _check(request, config)
+    result = with_expected_violations(request, config, first)
     checked = with_excuses(with_earlier_answers(request, compare(config, result)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
@@ -204,7 +211,9 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     is_graph_enough = config.engine == EXPLORER and not config.replay
     excused = frozenset(entry.subject for entry in checked.ledger.having(Status.EXCUSED))
     digest = fingerprint(request) if is_graph_enough and not uses_zones(request) else ""
-    return Baseline(config, digest, False, excused, is_settled_by_graph(request, result), count_zones(result))
+    is_widened = any(verdict.needs_wider_limits for verdict in result.verdicts)
+    is_settled = is_settled_by_graph(request, result) and not is_widened and config.wider == 1
+    return Baseline(config, digest, False, excused, is_settled, count_zones(result), _limits(first), is_widened)
 
 
 def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
@@ -228,7 +237,13 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
     )
     if uses_zones(request):
         return Baseline(recorded, "", is_new, zones=count_zones(result) if result.is_complete else 0)
-    return Baseline(recorded, fingerprint(request), is_new, is_settled_by_graph=is_settled_by_graph(request, result))
+    is_settled = is_settled_by_graph(request, result)
+    return Baseline(recorded, fingerprint(request), is_new, is_settled_by_graph=is_settled, limits=_limits(result))
+
+
+def _limits(result: Run) -> tuple[str, ...]:
+    """The comparison of runs names the early timeouts that it leaves out."""
+    return tuple(one.text for one in shared_cutoffs(result.verdicts) if one.kind is not CutoffKind.EARLY_TIMEOUTS)
 
 
 def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_time: float | None) -> MutantResult:
@@ -263,9 +278,12 @@ def _classify(
         request = _request(model, base.configuration, deadline)
         has_same_graph = bool(base.fingerprint) and fingerprint(request) == base.fingerprint
         if has_same_graph and base.is_settled_by_graph:
+            caveats += base.limits
             continue
         limit = 3 * base.zones + _EXTRA_ZONES if base.zones else None
         result = _check(replace(request, max_states=limit), base.configuration)
+        if base.is_widened:
+            result = with_expected_violations(request, base.configuration, result)
         if not has_same_graph or further_questions(request.model, request.is_bounded):
             different.append((base.configuration, request, result))
         deadline.check_time()
@@ -287,8 +305,7 @@ def _classify(
         if differences and not base.is_new and not is_cut_short:
             status = MutantStatus.NOTICED
         other_results += [(base.configuration.name, str(d)) for d in differences if d.topic is not Topic.SIZE]
-        if any(verdict.stated_extent.horizon for verdict in result.verdicts):
-            caveats.append("up to the horizon")
+        caveats += _limits(result)
         if not has_same_graph and has_random_choices(request.model):
             caveats.append("perhaps with other probabilities")
 
@@ -363,6 +380,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
         threads=1,
         deadline=deadline or Deadline(),
         is_bounded=bool(configuration.bounded),
+        widening_seconds=0,
         has_company=True,
         prefers_zones=False if configuration.sizes else None,
     )

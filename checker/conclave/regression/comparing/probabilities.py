@@ -48,7 +48,8 @@ def chances_of(request: Request, until: str, entered: EnterTree) -> dict[str, st
     """Return the probability of the goal and its expected costs. None if there is no goal, or no answer."""
     try:
         with entered():
-            result = run_engine(replace(request, options={"exhaustive": True, "chances": True, "until": until}))
+            options = {"exhaustive": True, "chances": True, "until": until}
+            result = run_engine(replace(request, options=options, widening_seconds=0))
     except (UsageError, ModelMistake):
         return None
     return None if result.chances is None else result.chances.summary

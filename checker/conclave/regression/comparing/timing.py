@@ -76,6 +76,8 @@ def _if_it_fits(request: Request, budget: int, entered: EnterTree) -> Request | 
 
 def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
     """Yield what only one version assumes for a property that both prove."""
+    old = old.within_first_limits()
+    new = new.within_first_limits()
     renamed = renamed_rules(old.model, new.model) | (embedded_variables(old.model, new.model) or {})
     proofs = {verdict.property: verdict for verdict in old.verdicts if verdict.is_proof}
     groups: dict[tuple[str, str], list[str]] = {}
@@ -111,8 +113,8 @@ def _beyond(own: Sequence[Assumption], other: Sequence[Assumption]) -> str:
 
 
 def changed_failover(old: Run, new: Run) -> Iterator[Figure]:
-    before = old.failover
-    after = new.failover
+    before = old.within_first_limits().failover
+    after = new.within_first_limits().failover
     if before is not None and after is not None and before != after:
         is_slower = before.is_exact and before.time is not None and (after.time is None or after.time > before.time)
         yield Figure("longest time without a leader", str(before), f"{after} (slower)" if is_slower else str(after))

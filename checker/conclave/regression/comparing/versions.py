@@ -14,20 +14,28 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.further.remarks import limits_duplicates
-from conclave.checking.questions import FIRST_BUDGET, asks_about_rivals, further_questions, uses_zones
+from conclave.checking.questions import (
+    FIRST_BUDGET,
+    asks_about_rivals,
+    further_questions,
+    has_default_stall,
+    longest_stall,
+    uses_zones,
+)
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
-from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of
+from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
 from conclave.regression.comparing.by_rules import RuleComparison, control_differences
 from conclave.regression.comparing.difference import (
     BehaviorDifference,
@@ -124,7 +132,7 @@ class _Comparison:
         self._in_new = in_new
         self._until = until
         self._deadline = old.deadline
-        self._change = partial(VersionChange, title, in_old=in_old, in_new=in_new)
+        self._title = title
         self._rules: RuleComparison | None = None
         self._sizes_suffice = False
         self._searched = old.model
@@ -153,6 +161,12 @@ class _Comparison:
             return change if is_same else self._if_states_fit(FEW_STATES) or change
         return self._if_states_fit(FEW_STATES) or self._without_states()
 
+    def _change(self, before: Run, after: Run, difference: BehaviorDifference, **fields: Any) -> VersionChange:
+        """A violation is no change if only one version has found it within the time for widening."""
+        before = with_wider_runs_of(after, self._in_new, before, self._in_old, self._old)
+        after = with_wider_runs_of(before, self._in_old, after, self._in_new, self._new)
+        return VersionChange(self._title, before, after, difference, self._in_old, self._in_new, **fields)
+
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
         whole = partial(replace, options={"exhaustive": True})
@@ -172,7 +186,7 @@ class _Comparison:
         with suppress(GaveUp), interruptible(self._deadline), interruptible(self._limit(_PROOF_SECONDS, 1)):
             parts = call_on_large_stack(lambda: control_differences((old, self._in_old), (new, self._in_new)))
             if not parts:
-                limits = [limit for verdict in before.verdicts for limit in verdict.limits]
+                limits = [limit for verdict in before.within_first_limits().verdicts for limit in verdict.limits]
                 return replace(change, evidence=_limited("rules, properties and durations agree", limits))
             self._old = replace(self._old, deadline=self._limit(_GLANCE_SECONDS, 1))
             self._new = replace(self._new, deadline=self._old.deadline)
@@ -207,7 +221,8 @@ class _Comparison:
         return result
 
     def _by_states(self, before: Run, after: Run) -> VersionChange:
-        limits = [limit for verdict in (*before.verdicts, *after.verdicts) for limit in verdict.limits]
+        verdicts = (*before.within_first_limits().verdicts, *after.within_first_limits().verdicts)
+        limits = [limit for verdict in verdicts for limit in verdict.limits]
         if self._proof and before.is_complete and after.is_complete:
             change = self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
             return replace(change, figures=tuple(changed_failover(before, after)))
@@ -222,6 +237,8 @@ class _Comparison:
                 difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
             difference = self._rules.with_lines(difference)
         evidence = "by ticks" if count_zones(before, after) else f"by {plural(_count_states(before, after), 'state')}"
+        if has_default_stall(before.model):
+            evidence += f"; for stalls up to {longest_stall(before.model)}"
         if difference.is_none:
             difference, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
             evidence = "; ".join(filter(None, [evidence, left_out]))

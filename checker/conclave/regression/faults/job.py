@@ -16,6 +16,7 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadli
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
 from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
@@ -26,6 +27,7 @@ from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
@@ -34,8 +36,9 @@ from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, comm
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.widening import validate_wider
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.covering import describe_limits, withdraw_uncovered
+from conclave.semantics.results.covering import describe_limits, shared_cutoffs, withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, SIMULATE
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
@@ -62,6 +65,7 @@ class Question:
     properties: those that the user has named.
     renderers: each turns the result of a row into plain data, in the row's process.
     records: whether each search goes to its end, and its row gets the entry ``RECORD`` for a suite.
+    wider: as in a ``Request``.
     """
 
     cls: type[Model]
@@ -71,6 +75,10 @@ class Question:
     properties: Sequence[str] = ()
     renderers: Mapping[str, Renderer] = field(default_factory=dict)
     records: bool = False
+    wider: int = 1
+
+    def __post_init__(self) -> None:
+        validate_wider(self.wider)
 
     @cached_property
     def values(self) -> dict[str, Any]:
@@ -95,6 +103,8 @@ class Question:
         """Return the command that checks a row: all that was asked, or ``only`` one property."""
         for name in [only] if only else self.properties:
             options = (*options, "--property", name)
+        if self.wider > 1:
+            options = (*options, "--wider", str(self.wider))
         return command_line("run", self.name, self.as_text({**self.values, **fault.values}), *options)
 
     def row(self, fault: Fault, outcome: Outcome, reason: str = "") -> FaultRow:
@@ -194,6 +204,7 @@ class RowCheck:
             on_progress=self._on_progress,
             on_verdict=self._on_verdict,
             on_partial_result=self._on_partial_result,
+            wider=question.wider,
             has_company=True,
             has_passed_plain_run=has_passed_plain_run,
         )
@@ -203,7 +214,8 @@ class RowCheck:
         idle = Advisor.of(result.model).idle_faults()
         row = self._row_of(result)
         if self._question.records and result.is_complete:
-            row = replace(row, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
+            guarded = _with_proofs(row, result.within_first_limits()).limits
+            row = replace(row, limits=guarded, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
         if not result.is_complete or not result.rules:
             return Report(self._covered, idle, row, outage=result.outage and replace(result.outage, replay=None))
 
@@ -249,9 +261,9 @@ class RowCheck:
     def _row_so_far(self) -> FaultRow:
         self._has_news = False
         result = all_unknown(self._request, self._engine, _UNFINISHED, self._partial_results)
-        if asks_about_rivals(self._request):  # competing candidates come last
-            result = withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof)
-        verdicts = tuple(_provisional(v) if v.is_final else self._found.get(v.property, v) for v in result.verdicts)
+        if not result.bounded:  # otherwise, only the widening is left
+            result = _provisional(self._request, with_cutoffs(result))
+        verdicts = tuple(v if v.is_final else self._found.get(v.property, v) for v in result.verdicts)
         model = next((v.trace.model for v in self._found.values() if v.trace is not None), result.model)
         if self._engine != SIMULATE:  # a search may have bound the model again, with other sizes
             result = replace(result, model=model)
@@ -322,6 +334,7 @@ def _with_proofs(row: FaultRow, result: Run) -> FaultRow:
         row,
         holding=tuple(verdict.property for verdict in named),
         caveat=caveat,
+        bounded_by=shared_cutoffs(proofs),
         covered=tuple(dict.fromkeys(covered)),
         assumed=tuple(dict.fromkeys(one.phrase for proof in proofs for one in proof.assumptions)),
         vacuous={verdict.property: verdict.vacuous for verdict in named if verdict.vacuous},
@@ -337,11 +350,12 @@ def _why_idle(fault: Fault, result: Run) -> str:
     return next((idle[name] for name in fault.values), "")
 
 
-def _provisional(verdict: Verdict) -> Verdict:
-    """What holds up to the horizon is unknown until the check has ended: the runs beyond it come last."""
-    if verdict.outcome is not Outcome.HOLDS or not verdict.horizon or verdict.has_witness:
-        return verdict
-    return verdict.as_unknown(_UNFINISHED)
+def _provisional(request: Request, result: Run) -> Run:
+    """Withhold the proofs of the first search that a later question may refute or limit."""
+    model = request.model
+    has_ties = any(rule.is_clocked_tie for rule in model.rules)
+    is_open = asks_about_rivals(request) or has_unstated_budget(model) or has_ties or request.wider > 1
+    return withheld(result, _UNFINISHED, lambda verdict: verdict.is_proof and (is_open or bool(verdict.horizon)))
 
 
 def _needs_no_flag(question: Question, fault: Fault) -> bool:

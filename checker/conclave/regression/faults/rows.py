@@ -17,11 +17,13 @@ from conclave.base.numerals import plural
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.semantics.results.assumptions import gained, timing_limits
+from conclave.semantics.results.assumptions import gained
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import election_property_names
-from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.outage import Failover, Outage
-from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Verdict
 
 _WORST_FIRST = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
 _HEADLINES = ("uniqueness", "agreement", "termination", "recovery")
@@ -41,7 +43,7 @@ def telling(cls: type[Model], names: Sequence[str]) -> list[str]:
 
 
 def caveat_of(holding: Sequence[Verdict]) -> str:
-    """Return what must follow "holds" for these verdicts: " up to the horizon; validity only vacuously"."""
+    """Return what must follow "holds" for these verdicts: " up to term 12; validity only vacuously"."""
     qualifiers = {verdict.qualifier for verdict in holding}
     if len(qualifiers) == 1:
         return qualifiers.pop()
@@ -55,14 +57,14 @@ def caveat_of(holding: Sequence[Verdict]) -> str:
 
 def _weakest(proofs: Sequence[Verdict]) -> Verdict:
     """Return a verdict that has the limits of all these. Of two bounds on one fault, that is the lower."""
-    stated = (limit for proof in proofs for limit in proof.stated_extent.limits)
-    limits = dict.fromkeys(limit for limit in stated if limit.kind is not LimitKind.TIMING)
+    limits = tuple(dict.fromkeys(limit for proof in proofs for limit in proof.limits))
     assumptions = [one for proof in proofs for one in proof.assumptions if one.condition]
     stored = {one.stored for one in assumptions}
     # An assumption is dropped if another proof makes a stronger one, such as a lower bound on early timeouts.
-    timing = timing_limits(one for one in assumptions if gained([one], stored - {one.stored}))
+    strongest = tuple(dict.fromkeys(one for one in assumptions if gained([one], stored - {one.stored})))
     weakest = max(proofs, key=lambda proof: proof.is_almost_sure)
-    return replace(weakest, extent=replace(weakest.extent, limits=(*limits, *timing)), is_proved_beyond=False)
+    extent = replace(weakest.extent, limits=limits)
+    return replace(weakest, extent=extent, assumptions=strongest, bounded_by=shared_cutoffs(proofs))
 
 
 def _listed(names: Sequence[str]) -> str:
@@ -117,7 +119,7 @@ class FaultRow:
     switches: the parameters that switch the fault on, in command-line syntax; ``parameters`` has the others, too.
     command: the command line that checks this row, and shows its first violation.
     holding: the properties that hold. ``undecided`` has those that are unknown.
-    caveat: what limits "holds", such as "up to the horizon".
+    caveat: what limits "holds", such as " up to term 12".
     reason: why the outcome is unknown, or why the model cannot be checked with this fault.
     rendered: what the caller has asked for of the ``Run`` in the row's process, by name.
     vacuous: why a property holds only vacuously, by its name. ``limits`` has what its verdict leaves out.
@@ -128,6 +130,7 @@ class FaultRow:
     why_idle: why the fault happens, but can change nothing.
     is_endless: whether the reason names a number that keeps growing, so that more time would not help.
     covered: the limits of the row's proofs, one phrase each. ``assumed`` has their assumptions.
+    bounded_by: the artificial limits within which the properties in ``holding`` hold.
     """
 
     fault: str
@@ -152,6 +155,11 @@ class FaultRow:
     is_endless: bool = False
     covered: tuple[str, ...] = ()
     assumed: tuple[str, ...] = ()
+    bounded_by: tuple[Cutoff, ...] = ()
+
+    @property
+    def sign(self) -> str:
+        return BOUNDED_SIGN if self.bounded_by and self.outcome is Outcome.HOLDS else self.outcome.sign
 
     @property
     def checked(self) -> list[str]:
@@ -237,6 +245,11 @@ class FaultTable:
         return [row.fault for row in self.rows if row.outcome is Outcome.HOLDS and not row.never_enabled]
 
     @property
+    def bounded(self) -> list[str]:
+        """The names of the rows that hold only within artificial limits."""
+        return [row.fault for row in self.rows if row.sign == BOUNDED_SIGN]
+
+    @property
     def summary(self) -> str:
         """The number of rows with each outcome: "3 hold, 2 violated, 1 unknown"."""
         parts = []
@@ -278,5 +291,5 @@ class FaultTable:
 
     def __repr__(self) -> str:
         width = max((len(row.fault) for row in self.rows), default=0)
-        lines = (f"  {row.outcome.sign} {row.fault:<{width}}  {row.result_text}" for row in self.rows)
+        lines = (f"  {row.sign} {row.fault:<{width}}  {row.result_text}" for row in self.rows)
         return "\n".join([self.title, *lines])

@@ -1,7 +1,6 @@
 """A table of faults as a suite, so that ``conclave check`` notices if a row changes."""
 
 import os
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -30,12 +29,12 @@ def suite_text(table: FaultTable, question: Question, path: Path) -> str:
     document["model"] = model
     entries = tomlkit.aot()
     for row in table.rows:
-        entries.append(_entry(row, numbers, question.properties))
+        entries.append(_entry(row, numbers, question))
     document["configuration"] = entries
     return tomlkit.dumps(document)
 
 
-def _entry(row: FaultRow, numbers: set[str], only: Sequence[str]) -> Any:
+def _entry(row: FaultRow, numbers: set[str], question: Question) -> Any:
     """Parameters are written as on the command line, and the whole ``numbers`` without quotes."""
     entry = tomlkit.table()
     entry["name"] = row.fault
@@ -44,8 +43,10 @@ def _entry(row: FaultRow, numbers: set[str], only: Sequence[str]) -> Any:
     entry["parameters"] = tomlkit.inline_table()
     for name, text in row.parameters.items():
         entry["parameters"][name] = int(text) if name in numbers and text.isdecimal() else text
-    if only:
-        entry["only"] = list(only)
+    if question.properties:
+        entry["only"] = list(question.properties)
+    if question.wider > 1:
+        entry["wider"] = question.wider
     for path, value in (row.rendered.get(RECORD) or _without_sizes(row)).items():
         set_value(entry, path, value)
     return entry

@@ -3,7 +3,8 @@
 Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each configuration through these steps:
 
 1. ``deciding.py`` asks saved runs and engines in turn, and ``empty_proofs.py`` tests their proofs.
-   ``result_cache.py`` skips this for unchanged configurations.
+   ``missed_violations.py`` widens the limits of a ◐ that should fail. ``result_cache.py`` skips both for unchanged
+   configurations.
 2. ``compare.py`` writes an entry for each expectation into a ledger (``ledger.py``), from which alone the outcome is
    read. ``weaker_proofs.py`` notices a proof that assumes more than the recorded one.
 3. For an older suite, ``earlier_questions.py`` asks what its version asked, and ``excuses.py`` turns what only a later

@@ -28,9 +28,10 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.compare import add_cross_checks, compare
-from conclave.regression.suites.deciding import decide
+from conclave.regression.suites.deciding import decide, with_expected_violations
 from conclave.regression.suites.earlier_questions import with_earlier_answers
 from conclave.regression.suites.excuses import with_excuses
+from conclave.regression.suites.missed_violations import missed_violations
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.saved_runs import runs_to_record
 from conclave.regression.suites.suite import UNTIL, Configuration
@@ -151,7 +152,11 @@ def _require_only(configuration: Configuration, model: Model) -> None:
 def _run(request: Request, configuration: Configuration, is_recording: bool) -> tuple[Run, list[str]]:
     """Only a search shows that a fault of programs never happens. A recorded configuration goes on without it."""
     try:
-        return decide(request, configuration, is_recording)
+        result, remarks = decide(request, configuration, is_recording)
+        result = with_expected_violations(request, configuration, result)
+        if missed := ", ".join(missed_violations(configuration, result)):
+            remarks.append(f"a longer widening has not refuted {missed} either; wider = K demands K times the limits")
+        return result, remarks
     except NoEffect as refusal:
         if not configuration.sizes or refusal.parameter not in configuration.parameters:
             raise

@@ -4,6 +4,8 @@
 proofs, lengths of counterexamples, sizes, dead rules and costs. An expectation that nothing covers becomes an
 *unchecked* entry, so a check cannot pass by leaving something out. A property that the suite does not mention is
 expected to hold. The functions named ``..._entry`` at the end give the values that ``record.py`` writes.
+
+Proofs are compared within their first limits, since any wider scope depends on the speed of the machine.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -31,10 +33,13 @@ from conclave.regression.suites.weaker_proofs import assumption_entries
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
+
+NEEDS_WIDER_LIMITS = "one that needs wider limits"
 
 _CHECKED = "to be checked"
 _INCOMPLETE = "the search is incomplete"
@@ -47,7 +52,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
     """
     entries = [
-        *_PropertyEntries(configuration, result, selected),
+        *_PropertyEntries(configuration, result.within_first_limits(), selected),
+        *_required_proofs(configuration, result),
         *_default_entries(configuration, result),
         *_skipped_runs(configuration, result),
         *_size_entries(configuration, result),
@@ -141,6 +147,17 @@ def verdict_entries(configuration: Configuration, result: Run, verdict: Verdict)
         yield from _detail_entries(configuration, result, verdict)
 
 
+def _required_proofs(configuration: Configuration, result: Run) -> Iterator[Entry]:
+    """A ✓ that only the time for widening has reached does not count, since a slower machine would miss it."""
+    if not configuration.require_proof:
+        return
+    for name, first in result.within_first_limits().bounded.items():
+        actual = f"that it holds {describe_cutoffs(first.bounded_by)}"
+        if name not in result.bounded:
+            actual += f"; for the proof, write wider = {result.verdict(name).widening}"
+        yield Entry(Topic.COVERAGE, name, "a proof without limits", actual, Status.DIFFERS, name, is_permanent=True)
+
+
 def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
     name = verdict.property
     expected = configuration.expected(name)
@@ -151,6 +168,8 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
         return replace(entry, actual=f"neither a proof nor a counterexample ({verdict.reason})", status=status)
     if verdict.outcome is Outcome.UNKNOWN:
         return replace(entry, actual=f"{entry.actual} ({verdict.reason})", is_permanent=True)
+    if entry.status is Status.DIFFERS and verdict.bounded_by:
+        return replace(entry, actual=f"{entry.actual} {describe_cutoffs(verdict.bounded_by)}")
     return entry
 
 
@@ -168,6 +187,8 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
     if name in configuration.counterexamples:
         expected = plural(configuration.counterexamples[name], "step")
         actual = "none" if verdict.trace is None else plural(verdict.trace.depth, "step")
+        if verdict.needs_wider_limits:
+            actual = NEEDS_WIDER_LIMITS
         yield compared(Topic.SIZE, f"counterexample to {name}", expected, actual, name)
 
     if name == _RECOVERY and configuration.without_leader:
@@ -324,4 +345,5 @@ def counterexample_lengths(result: Run) -> dict[str, int]:
         verdict.property: verdict.trace.depth
         for verdict in (() if count_zones(result) else result.verdicts)
         if verdict.trace is not None and verdict.trace.loop_start is None and verdict.outcome is not Outcome.UNKNOWN
+        if not verdict.needs_wider_limits
     }

@@ -1,4 +1,4 @@
-"""The results that versions before 0.10.0 got wrong: in which models, and why.
+"""The results that earlier versions got wrong: in which models, and why.
 
 A suite does not store its model, so a correction cannot be told from an edit. Each condition is therefore as narrow as
 the bound model allows, and ``excuses.py`` lets no other verdict pass on its account.
@@ -24,6 +24,9 @@ from conclave.semantics.results.verdict import Outcome, Run
 
 def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:
     """Return a sentence with the corrections that may have caused a difference, if there are any."""
+    is_refuted = any(one.property == entry.about and one.needs_wider_limits for one in run.verdicts)
+    if is_refuted and entry.topic is Topic.OUTCOME and configuration.may_predate("0.11.0"):
+        return f"the model may be unchanged: {entry.about} fails only with wider limits than earlier versions searched"
     if not configuration.may_predate("0.10.0") or entry.topic in (Topic.COVERAGE, Topic.REASON):
         return None
     mistakes = [*_of_verdicts(run, entry)]

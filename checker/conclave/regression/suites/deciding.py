@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
 from conclave.engines.smt.effort import INDUCTION
@@ -19,6 +20,7 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
 from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
+from conclave.regression.suites.missed_violations import FAILURES, missed_violations, with_longer_widening
 from conclave.regression.suites.saved_runs import replay_listed
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -33,6 +35,7 @@ RECORDED_ENGINE_SECONDS = 120.0
 
 def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:
     """Return the result, and remarks on how it came about. The options of ``request`` are for the explorer."""
+    request = replace(request, wider=configuration.wider)
     decision = _Decision(request, configuration)
     refuted, decision.remarks = replay_listed(request, configuration)
     decision.verdicts.update(refuted)
@@ -48,7 +51,23 @@ def decide(request: Request, configuration: Configuration, is_recording: bool = 
         decision.ask_all_engines()
     else:
         decision.ask_named_engine()
-    return with_empty_proofs_marked(request, decision.result(), configuration.engine), decision.remarks
+    return _with_tested_proofs(request, decision.result(), configuration.engine), decision.remarks
+
+
+def with_expected_violations(request: Request, configuration: Configuration, result: Run) -> Run:
+    """Search further for each expected violation that ``decide`` has missed."""
+    if configuration.seconds is not None and request.deadline.seconds is None:
+        request = replace(request, deadline=Deadline(configuration.seconds))
+    return with_longer_widening(request, result, missed_violations(configuration, result))
+
+
+def _with_tested_proofs(request: Request, result: Run, engine: str) -> Run:
+    """Test those within the first limits, which the suite compares. One engine may lift a limit of another."""
+    tested = with_empty_proofs_marked(request, with_cutoffs(result.within_first_limits()), engine)
+    for wider in result.verdicts:
+        if wider.narrower is not None and (first := tested.verdict(wider.property)).is_proof:
+            tested = tested.with_proof(replace(wider, narrower=first))
+    return tested
 
 
 class _Decision:
@@ -69,8 +88,8 @@ class _Decision:
         deadline = self._deadline(self._configuration.seconds)
         request = replace(self._request, options=options, deadline=deadline)
         result = run_engine(request, EXPLORER)
-        failures = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
-        verdicts = (v if v.outcome in failures else self.verdicts.get(v.property, v) for v in result.verdicts)
+        found = {v.property for v in result.verdicts if v.outcome in FAILURES and not v.needs_wider_limits}
+        verdicts = (v if v.property in found else self.verdicts.get(v.property, v) for v in result.verdicts)
         return replace(result, verdicts=tuple(verdicts))
 
     def skip_the_rest(self) -> None:

@@ -35,6 +35,7 @@ def with_earlier_answers(request: Request, checked: SuiteResult) -> SuiteResult:
         properties=tuple(names.values()),
         options={"exhaustive": True},
         is_bounded=bool(config.bounded) or config.may_predate("0.7.0"),
+        widening_seconds=0,
     )
     found, _ = decide(request, _renamed(config, names))
     present = {earlier: name for name, earlier in names.items()}
@@ -53,7 +54,7 @@ def earlier_questions(checked: SuiteResult) -> dict[str, str]:
     forms = _earlier_forms(config, result.model)
     differing = {entry.about for entry in checked.ledger.having(Status.DIFFERS) if entry.topic is not Topic.REASON}
     names = {}
-    for verdict in result.verdicts:
+    for verdict in result.within_first_limits().verdicts:
         name = verdict.property
         if name == "uniqueness" and verdict.outcome is Outcome.VIOLATED:
             continue  # two leaders are a failure, even if the earlier version did not look that far

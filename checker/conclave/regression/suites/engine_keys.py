@@ -9,10 +9,11 @@ from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
 from conclave.regression.suites.toml_values import get_names, get_table
 from conclave.semantics.requests.simulation_options import RUNS, STEPS
+from conclave.semantics.requests.widening import MAX_WIDER
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 
-ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay")
+ENGINE_KEYS = ("engine", "only", "options", "seconds", "decided_by", "limits", "replay", "wider")
 OPTIONS = ("runs", "steps", "seed", "depth", "no_lemmas", "try_proofs", "no_symmetry", "reduced_only")
 """The options of engines that a suite takes. The others write files, or have keys of their own."""
 
@@ -74,6 +75,15 @@ def _seconds(entry: dict[str, Any], place: str) -> float:
     return float(seconds)
 
 
+def _wider(entry: dict[str, Any], place: str) -> int:
+    wider = entry["wider"]
+    if type(wider) is not int or not 1 <= wider <= MAX_WIDER:
+        raise UsageError(f"{place}: wider = {wider!r}; write a whole number from 1 to {MAX_WIDER}")
+    if wider > 1 and (counted := sorted(entry.keys() & {"bounds", "chances"})):
+        raise UsageError(f"{place}: wider does not work with {counted[0]}; give each a configuration of its own")
+    return wider
+
+
 def _decided_by(entry: dict[str, Any], place: str) -> dict[str, str]:
     if entry.get("engine") != AUTO:
         raise UsageError(f'{place}: decided_by belongs to engine = "{AUTO}"; remove it, or write that engine')
@@ -92,6 +102,7 @@ _PARSERS: dict[str, Callable[[dict[str, Any], str], Any]] = {
     "only": _only,
     "options": _options,
     "seconds": _seconds,
+    "wider": _wider,
     "decided_by": _decided_by,
     "limits": _limits,
     "replay": lambda entry, place: get_names(entry, "replay", place),

@@ -7,11 +7,15 @@ A counterexample to the earlier question and a model error are never excused: if
 the recorded verdict was wrong. Nor is a proof of uniqueness without any leader, if nothing else would notice that.
 """
 
+import re
 from dataclasses import dataclass, replace
+from fractions import Fraction
+from itertools import chain
 
+from conclave.checking.questions import has_default_stall
 from conclave.language.data.types import OptionalType, RecordType
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.regression.suites.compare import verdict_entries
+from conclave.regression.suites.compare import NEEDS_WIDER_LIMITS, verdict_entries
 from conclave.regression.suites.corrected_results import explain_difference
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic
@@ -22,6 +26,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -51,6 +56,7 @@ def with_excuses(checked: SuiteResult) -> SuiteResult:
     if result is None or checked.interrupted or config.is_shipped or not config.is_recorded:
         return checked
 
+    result = result.within_first_limits()
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     asked_again = {answer.property for answer in checked.earlier_answers}
     others = (entry for entry in checked.ledger if entry.about not in asked_again)
@@ -74,10 +80,10 @@ def _by_earlier_answer(present: list[Entry], earlier: Ledger) -> list[Entry]:
 def _excused(difference: _Difference, verdict: Verdict | None) -> Entry:
     if difference.entry.status is not Status.DIFFERS:
         return difference.entry
-    corrections = (_later_doubt, _lack_of_ballots, _liveness_at_horizon, _missed_vacuity, _false_alarm)
+    corrections = (_later_doubt, _lack_of_ballots, _liveness_at_horizon, _missed_vacuity, _false_alarm, _guess)
     excuses = (explain(difference, verdict) for explain in corrections if verdict is not None)
-    excuse = next(filter(None, excuses), None) or _other_sizes(difference) or _corrected_figure(difference)
-    return _with_excuse(difference.entry, excuse)
+    of_figures = (explain(difference) for explain in (_other_sizes, _corrected_figure, _guessed_limit))
+    return _with_excuse(difference.entry, next(filter(None, chain(excuses, of_figures)), None))
 
 
 def _with_excuse(entry: Entry, excuse: str | None) -> Entry:
@@ -100,6 +106,38 @@ def _corrected_figure(difference: _Difference) -> str | None:
     if is_size or (entry.topic is Topic.COST and entry.expected == "unbounded"):
         return explain_difference(difference.configuration, difference.run, entry)
     return None
+
+
+def _guess(difference: _Difference, verdict: Verdict) -> str | None:
+    """Earlier versions guessed what lies beyond a limit: they withheld a proof, or searched further at once."""
+    entry = difference.entry
+    if not difference.configuration.may_predate("0.11.0"):
+        return None
+    if entry.actual == NEEDS_WIDER_LIMITS:
+        return "versions before 0.11.0 recorded the length of such a counterexample, which depends on the search"
+    has_limit = verdict.is_proof and bool(verdict.bounded_by or verdict.horizon)
+    if entry.topic is Topic.OUTCOME and entry.expected == Outcome.UNKNOWN.value and has_limit:
+        return "versions before 0.11.0 withheld a proof if they suspected a violation beyond its limits"
+    return None
+
+
+def _guessed_limit(difference: _Difference) -> str | None:
+    """A guess only ever lengthened a limit, so it explains neither more states nor a longer outage."""
+    config = difference.configuration
+    entry = difference.entry
+    run = difference.run
+    has_last_tick = "last_tick" not in config.parameters and any(map(ends_at_last_tick, run.verdicts))
+    if config.recorded_with != "0.10.0" or not (has_default_stall(run.model) or has_last_tick):
+        return None
+
+    if entry.topic is Topic.COST and entry.about == "recovery":
+        recorded = re.search(r"\d+(\.\d+)?", config.without_leader)
+        time = None if run.failover is None else run.failover.time
+        is_smaller = time is not None and recorded is not None and time <= Fraction(recorded[0])
+    else:
+        has_fewer_states = run.figures is not None and run.figures.states < config.sizes.get("states", 0)
+        is_smaller = entry.topic is Topic.SIZE and has_fewer_states
+    return "version 0.10.0 may have guessed a longer stall or a later last tick" if is_smaller else None
 
 
 def _false_alarm(difference: _Difference, verdict: Verdict) -> str | None:

@@ -15,7 +15,9 @@ from conclave.language.parameter_text import parse_parameters
 from conclave.regression.suites.evidence import skipped_properties
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import Configuration
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import Cutoff
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
 
 MAX_CELLS = 1000
 """Even the smallest checks take a few minutes for so many, and no screen shows more."""
@@ -77,6 +79,15 @@ class Cell:
         return Outcome.UNKNOWN if self.obstacle else Outcome.HOLDS
 
     @property
+    def bounded_by(self) -> tuple[Cutoff, ...]:
+        """The limits within which the cell holds."""
+        return shared_cutoffs(self.run.verdicts) if self.run is not None and self.outcome is Outcome.HOLDS else ()
+
+    @property
+    def sign(self) -> str:
+        return BOUNDED_SIGN if self.bounded_by else self.outcome.sign
+
+    @property
     def obstacle(self) -> str:
         """Why the cell is not wholly checked, or an empty string."""
         if self.result is None or self.result.interrupted:
@@ -94,7 +105,7 @@ class Cell:
     def text(self) -> str:
         """The sign of the outcome, and the longest time without a leader if there is one."""
         failover = None if self.run is None else self.run.failover
-        return self.outcome.sign if failover is None else f"{self.outcome.sign} {failover}"
+        return self.sign if failover is None else f"{self.sign} {failover}"
 
 
 @dataclass

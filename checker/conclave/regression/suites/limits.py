@@ -40,6 +40,8 @@ def count_zones(*results: Run) -> int:
 
 def bounds_of(result: Run) -> dict[str, str]:
     """Describe the bounds that the verdicts end at, by their identity."""
-    limits = {limit for verdict in result.verdicts for limit in verdict.limits if limit.is_horizon}
+    limits = {
+        limit for verdict in result.within_first_limits().verdicts for limit in verdict.limits if limit.is_horizon
+    }
     bounds = (as_assumption(limit, result.model) for limit in limits)
     return dict(sorted((bound.name, bound.text) for bound in bounds))

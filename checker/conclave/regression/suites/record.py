@@ -147,7 +147,7 @@ def _inputs(configuration: Configuration | None) -> Any:
     if configuration is None:
         return None
     goal = (configuration.chances or {}).get(UNTIL)
-    method = configuration.engine, configuration.only, configuration.options
+    method = configuration.engine, configuration.only, configuration.options, configuration.wider
     return configuration.model, configuration.parameters, method, goal, bool(configuration.bounded)
 
 
@@ -173,7 +173,7 @@ def _update_vacuous(document: Any, checked: Sequence[SuiteResult], configuration
     for result in checked:
         complete = _complete_result(result)
         if complete is not None:
-            vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
+            vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete.within_first_limits())}
 
     # A name stays in the suite's list only while it is vacuous in every configuration.
     everywhere = document.get("vacuous", [])
@@ -220,6 +220,7 @@ def recorded_values(result: Run) -> dict[KeyPath, Any]:
 
 def _with_results(configuration: Configuration, result: Run) -> Configuration:
     """Return the configuration as it is after recording."""
+    result = result.within_first_limits()
     # A verdict that is not final leaves the expectation as it is.
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
     unrefuted = [

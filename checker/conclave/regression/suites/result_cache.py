@@ -28,9 +28,11 @@ from conclave.regression.suites.check_suites import SuiteOptions, bound_model, c
 from conclave.regression.suites.compare import add_cross_checks, compare
 from conclave.regression.suites.earlier_questions import earlier_questions
 from conclave.regression.suites.evidence import is_unrefuted
+from conclave.regression.suites.missed_violations import missed_violations
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import UNTIL, Configuration
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.widening import default_widening_seconds
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.traces.replay import ReplayError
 
@@ -95,6 +97,8 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
         configuration.options,
         configuration.seconds,
         bool(configuration.bounded),
+        configuration.wider,
+        default_widening_seconds(),
         configuration.model,
         sorted(configuration.parameters.items()),
         configuration.bounds is not None,
@@ -149,6 +153,8 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
         assert cached.run is not None
         needs_ticks = bool(configuration.sizes) and not options.is_recording
         if cached.run.figures and has_fine_ticks(cached.run.model) and cached.run.figures.has_zones == needs_ticks:
+            return None
+        if missed_violations(configuration, cached.run):
             return None
         # Which earlier questions are asked depends on the expectations, and recording asks none.
         answers = cached.earlier_answers if cached.configuration == configuration else ()

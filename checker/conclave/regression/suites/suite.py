@@ -21,10 +21,12 @@ A suite is a TOML file::
     limits = { uniqueness = ["…"] }       # what each proof assumes; a further entry is a difference
     defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
+    wider = 16                            # searches so many times the limits of a ◐
+    require_proof = true                  # a ◐ is a difference
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
     states = 150                          # --record writes this and the other results
-    recorded_with = "0.10.0"              # the version under whose rules the results were recorded
+    recorded_with = "0.11.0"              # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     without_leader = "300"                # with durations, the longest time without a leader
@@ -64,7 +66,7 @@ UNTIL = "until"
 NO_VIOLATION_FOUND = "no violation found"
 """The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
 
-RULES_VERSION = "0.10.0"
+RULES_VERSION = "0.11.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
 _MACHINE_OF_0_7 = 4
@@ -73,7 +75,7 @@ _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
     "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", "without_leader",
-    "durations", *SIZES, *ENGINE_KEYS,
+    "durations", "require_proof", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -104,6 +106,8 @@ class Configuration:
     """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
     bounded: bool | None = None
     """Whether nothing looks beyond the horizon. Version 0.7.0 recorded false if a bound mattered."""
+    wider: int = 1
+    require_proof: bool = False
     only: tuple[str, ...] = ()
     options: dict[str, Any] = field(default_factory=dict)
     seconds: float | None = None
@@ -339,6 +343,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         skipped=tuple(map(normalize_property_name, get_names(entry, "skipped", place_of("skipped")))),
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
+        require_proof=get_flag(entry, "require_proof", place_of("require_proof")),
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
         defaults={key: as_text(text, key, place) for key, text in get_table(entry, "defaults", place).items()},
         without_leader=str(entry.get("without_leader", "")),

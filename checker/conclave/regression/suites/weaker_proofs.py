@@ -46,7 +46,8 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
         return  # the property is newer than the suite, so no proof of it is recorded
     is_guarded = LEADER_WITHIN in (*configuration.parameters, *configuration.defaults)
     limit = result.model.parameters.get(LEADER_WITHIN)
-    if name == "leader within" and limit is not None and configuration.is_of_earlier_version and not is_guarded:
+    may_lack_limit = configuration.may_predate("0.10.0") and not configuration.is_shipped
+    if name == "leader within" and limit is not None and may_lack_limit and not is_guarded:
         yield Entry(Topic.LIMITS, name, "nothing", f"{LEADER_WITHIN}={limit}", Status.UNRECORDED, name)
 
     recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model)

@@ -13,7 +13,7 @@ from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
-from conclave.semantics.requests.widening import MAX_WIDER, default_widening_seconds
+from conclave.semantics.requests.widening import default_widening_seconds, validate_wider
 from conclave.semantics.results.verdict import Run, Verdict
 
 T = TypeVar("T")
@@ -121,8 +121,7 @@ class Request:
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):
             raise UsageError(f"--threads takes a number of at least 1, not {self.threads!r}")
-        if not (isinstance(self.wider, int) and 1 <= self.wider <= MAX_WIDER):
-            raise UsageError(f"--wider takes a whole number from 1 to {MAX_WIDER}, not {self.wider!r}")
+        validate_wider(self.wider)
 
     def option(self, option: Option[T]) -> T:
         return option.validate(self.options.get(option.name, option.default))

@@ -15,6 +15,11 @@ _DEFAULT_SECONDS = 2.5
 """Ending a search takes a moment, too, and a ◐ may cost 3 s in all."""
 
 
+def validate_wider(wider: int) -> None:
+    if not (isinstance(wider, int) and 1 <= wider <= MAX_WIDER):
+        raise UsageError(f"--wider takes a whole number from 1 to {MAX_WIDER}, not {wider!r}")
+
+
 def default_widening_seconds() -> float:
     text = os.environ.get(WIDENING_SECONDS) or str(_DEFAULT_SECONDS)
     with suppress(ValueError):

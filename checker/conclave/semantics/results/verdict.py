@@ -207,14 +207,17 @@ class Verdict:
         text = " with probability 1" if self.is_almost_sure else ""
         if self.bounded_by:
             text += f" {describe_cutoffs(self.bounded_by)}"
+        if self.restrictions:
+            text += f"{',' if self.bounded_by else ''} in {' and '.join(self.restrictions)}"
+        return text
 
-        # The cutoffs have named the other limits.
+    @builtins.property
+    def restrictions(self) -> list[str]:
+        """The runs to which a proof is restricted, apart from what its cutoffs say."""
         has_few_early = any(cutoff.kind is CutoffKind.EARLY_TIMEOUTS for cutoff in self.bounded_by)
         assumed = [one for one in self.assumptions if not (has_few_early and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
         errors = [limit for limit in self.limits if limit.kind is LimitKind.MODEL_ERRORS]
-        if restrictions := [limit.text for limit in (*errors, *timing_limits(assumed))]:
-            text += f"{',' if self.bounded_by else ''} in {' and '.join(restrictions)}"
-        return text
+        return [limit.text for limit in (*errors, *timing_limits(assumed))]
 
     @builtins.property
     def sign(self) -> str:

@@ -229,10 +229,11 @@ async function check(seconds) {
   if (found.problem) complain(found.problem);
   if (found.problem || found.more) place.append(tool("Check further", () => check(60)));
 }
-const SIGNS = { holds: "✓", violated: "✗", unknown: "?", "model error": "!" };
+/* A verdict without a sign is from the page's own search, which covers only the states of this page. */
+const SIGNS = { holds: "◐", violated: "✗", unknown: "?", "model error": "!" };
 function chip(one) {
   const isVacuous = (one.qualifiers || "").endsWith("vacuously");
-  const made = tool(`${isVacuous ? "○" : SIGNS[one.outcome]} ${one.property}${one.qualifiers ? ` (${one.qualifiers})` : ""}`, async () => {
+  const made = tool(`${isVacuous ? "○" : one.sign || SIGNS[one.outcome]} ${one.property}${one.qualifiers ? ` (${one.qualifiers})` : ""}`, async () => {
     /* The counterexample of a program is shown as text, since this page may lack its steps. */
     Object.assign(document.querySelector(".counterexample"), { textContent: one.timeline || "", hidden: !one.timeline });
     if (one.steps) await goTo(one.initial, one.steps, one.steps.length);

@@ -136,6 +136,7 @@ class StepSimulator:
         reason = ", ".join(filter(None, [verdict.limit_qualifier.strip(), reason]))
 
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
+        entry["sign"] = verdict.sign
         if verdict.short_qualifier:
             entry["qualifiers"] = printable(verdict.short_qualifier)
         if verdict.trace is not None and Traits.of(self.model).has_timeline:

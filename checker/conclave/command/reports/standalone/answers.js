@@ -143,7 +143,7 @@ const work = {
     const isAll = found < 0 && search.next === search.count, extent = isAll ? "All" : "The nearest";
     const size = [search.count === 1 ? "1 state was explored" : `${extent} ${grouped(search.count)} states were explored`,
       ...(search.cut ? [`up to the horizon: ${about.horizon.join(", ")}`] : []), ...(about.more ? [`from the first ${about.initial.length} initial states`] : [])].join(", ");
-    const qualifiers = (scope) => isAll && !about.more ? ["in the states of this page", search.cut && "up to the horizon", !seen[scope] && "vacuously"].filter(Boolean).join(", ") : "";
+    const qualifiers = (scope) => isAll && !about.more ? ["in the states of this page", search.cut && `while ${about.horizon.join(" and ")}`, !seen[scope] && "vacuously"].filter(Boolean).join(", ") : "";
     const verdicts = open.map(([property, scope, doc, k]) => first[k] >= 0 ? { property, outcome: "violated", reason: `A shortest counterexample to: ${doc}`, ...search.way(first[k]) }
       : { property, outcome: isAll && !about.more ? "holds" : "unknown", qualifiers: qualifiers(scope), reason: `${isAll ? vacuous(scope) : ""}${size}.` });
     if (search.fault !== undefined && !known.includes("no model error")) {

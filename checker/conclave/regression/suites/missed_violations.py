@@ -1,0 +1,50 @@
+"""Widens the limits of a ◐ for longer if a violation is expected, so that no comparison depends on the machine."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from conclave.checking.run_engine import run_engine
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.cutoffs import HORIZON_KINDS, CutoffKind
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Outcome, Run
+
+FAILURES = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
+
+_SECONDS = 30.0
+"""Twelve times the default, for a slow or busy machine. If the bug is fixed, the widening may take all of it."""
+_TIMES_THE_BUDGET = 4
+"""For a user who has raised the budget."""
+
+
+def missed_violations(configuration: Configuration, result: Run) -> list[str]:
+    """Return the properties that hold within limits, although the suite expects them to fail.
+
+    A bounded configuration asks about the model's own bounds, so only the limits that Conclave chooses count.
+    """
+    missed = (verdict for name, verdict in result.bounded.items() if configuration.expected(name) in FAILURES)
+    kinds = {CutoffKind.STALL, CutoffKind.LAST_TICK, *(() if configuration.bounded else HORIZON_KINDS)}
+    return [verdict.property for verdict in missed if any(cutoff.kind in kinds for cutoff in verdict.bounded_by)]
+
+
+def with_longer_widening(request: Request, result: Run, names: Sequence[str]) -> Run:
+    """Add the violations of ``names`` that more time finds."""
+    if not names or result.interrupted:
+        return result
+    longer = replace(
+        request,
+        model=Rebinder.of(request.model).fresh(),
+        properties=tuple(names),
+        options={},
+        is_bounded=False,
+        wider=1,
+        widening_seconds=max(_SECONDS, _TIMES_THE_BUDGET * request.widening_seconds),
+    )
+    found = run_engine(longer, EXPLORER)
+    failed = (v for v in found.verdicts if v.property in names and v.outcome in FAILURES)
+    wider = {verdict.property: replace(verdict, needs_wider_limits=True) for verdict in failed}
+    verdicts = tuple(wider.get(verdict.property, verdict) for verdict in result.verdicts)
+    is_interrupted = found.interrupted and request.deadline.remaining != 0  # the alarm of a time limit looks the same
+    return replace(result, verdicts=verdicts, interrupted=is_interrupted)
