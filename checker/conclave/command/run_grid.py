@@ -110,9 +110,8 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     if any(cell.run is not None and cell.run.failover and cell.run.failover.excludes_ties for cell in cells):
         yield "where ties can prolong an outage without end, it is about the outages without a tie"
 
-    bounded = [cell for cell in cells if cell.bounded_by]
-    yield from _grouped(bounded, lambda cell: [f"{cell.sign} holds {describe_cutoffs(cell.bounded_by)}"])
-    if bounded and args.require_proof:
+    yield from _grouped(holding, _scope)
+    if args.require_proof and (bounded := [cell for cell in cells if cell.bounded_by]):
         yield f"--require-proof: no proof without limits in {plural(len(bounded), 'cell')}"
     yield from _assumed(holding)
     yield from _grouped(holding, _limits)
@@ -125,6 +124,10 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
         options += ["--wider", str(args.wider)] * (args.wider > 1)
         options += ["--engine", args.engine] if args.engine else []
         yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
+
+
+def _scope(cell: Cell) -> list[str]:
+    return [f"{cell.sign} holds {describe_cutoffs(cell.bounded_by)}"] if cell.bounded_by else []
 
 
 def _assumed(cells: list[Cell]) -> Iterator[str]:
