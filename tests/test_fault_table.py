@@ -1,23 +1,30 @@
 """The table in docs/algorithms.md of what holds under which fault, written from the suites.
 
 ``python -m tests.test_fault_table`` writes it anew. Each cell needs a configuration with exactly its parameters.
+A suite does not record whether a proof has limits, so the marks ✓ and ◐ come from real checks, within the first limits.
 """
 
 from __future__ import annotations
 
 import inspect
 import re
-from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
+from conclave.command.show_scope import named_lines, phrases_by_subject
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.rivals import present_timing
 from conclave.regression.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
+from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Run
 
 PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
@@ -67,17 +74,20 @@ def is_modeled(model: str, fault: Fault) -> bool:
     return not idle_parameters(Run(instantiate(kind, fault.values), model, {}, ()))
 
 
-def cell(model: str, fault: Fault) -> str:
-    if not is_modeled(model, fault):
-        return "not modeled"
-
+def recorded_for(model: str, fault: Fault) -> Configuration:
     parameters = {"n": 3, **VARIANTS.get(model, {}), **fault.values}
     timing = dict(present_timing(find_model(model)()))  # a suite may state these defaults
     own = (one for one in configurations() if one.model == model)
     recorded = [one for one in own if timing | one.parameters == timing | parameters]
     assert recorded, f"record {parameters} in specs/{model}.toml"
-    one = recorded[0]
+    return recorded[0]
 
+
+def cell(model: str, fault: Fault) -> str:
+    if not is_modeled(model, fault):
+        return "not modeled"
+
+    one = recorded_for(model, fault)
     violated = [name for name in (*HEADLINES, *one.expect) if one.expected(name) is Outcome.VIOLATED]
     if violated:
         assert not one.only or violated[0] == HEADLINES[0], f"{model}: {one.name} may hide an earlier property"
@@ -99,20 +109,43 @@ def title(model: str) -> str:
     return f"{link} `{words(VARIANTS[model])}`"
 
 
-def rows() -> Iterator[list[str]]:
-    yield ["model", *COLUMNS]
-    yield ["---"] * (len(COLUMNS) + 1)
-    for model in ROWS:
-        yield [title(model), *(cell(model, FAULTS[column]) for column in COLUMNS)]
+def recorded_row(model: str) -> list[str]:
+    return [title(model), *(cell(model, FAULTS[column]) for column in COLUMNS)]
+
+
+def limits(model: str, column: str) -> str:
+    run = check_one(recorded_for(model, FAULTS[column]), SuiteOptions(default_memory())).run
+    assert run is not None and run.holds, (model, column)
+    cutoffs = shared_cutoffs(run.within_first_limits().verdicts)
+    return describe_cutoffs(cutoffs) if cutoffs else ""
+
+
+def checked_row(model: str) -> list[str]:
+    name, *cells = recorded_row(model)
+    found = {column: limits(model, column) for column, text in zip(COLUMNS, cells, strict=True) if text == "✓"}
+    marks = ["◐" if found.get(column) else text for column, text in zip(COLUMNS, cells, strict=True)]
+    bounded = {column: [text] for column, text in found.items() if text}
+    return [name, *marks, "; ".join(named_lines(phrases_by_subject(bounded), list(bounded)))]
 
 
 def table() -> str:
-    return "".join(f"| {' | '.join(row)} |\n" for row in rows()) + "\n"
+    head = ["model", *COLUMNS, "◐ holds"]
+    return "".join(f"| {' | '.join(row)} |\n" for row in [head, ["---"] * len(head), *map(checked_row, ROWS)]) + "\n"
+
+
+def written_rows() -> list[list[str]]:
+    lines = PAGE.read_text().partition(BEGIN)[2].partition(END)[0].strip().splitlines()
+    return [[text.strip() for text in line.split("|")[1:-1]] for line in lines[2:]]
 
 
 def test_the_tables_are_what_the_suites_say() -> None:
-    written = PAGE.read_text().partition(BEGIN)[2].partition(END)[0]
-    assert written == table(), "write it anew: python -m tests.test_fault_table"
+    written = [[text.replace("◐", "✓") for text in row[:-1]] for row in written_rows()]
+    assert written == [*map(recorded_row, ROWS)], "write it anew: python -m tests.test_fault_table"
+
+
+@pytest.mark.parametrize("model", [m if m == "promotion" else pytest.param(m, marks=pytest.mark.full) for m in ROWS])
+def test_the_marks_of_a_row_are_what_its_checks_find(model: str) -> None:
+    assert checked_row(model) in written_rows(), "write it anew: python -m tests.test_fault_table"
 
 
 def test_the_suites_record_two_leaders_for_the_faults_of_leases_and_locks() -> None:
@@ -126,5 +159,6 @@ def test_names_are_those_of_classes() -> None:
 
 
 if __name__ == "__main__":
+    new_table = table()
     before, _, rest = PAGE.read_text().partition(BEGIN)
-    PAGE.write_text(f"{before}{BEGIN}{table()}{END}{rest.partition(END)[2]}")
+    PAGE.write_text(f"{before}{BEGIN}{new_table}{END}{rest.partition(END)[2]}")

@@ -1,16 +1,15 @@
 """The README's table of the classic algorithms, written from real checks.
 
 ``python -m tests.test_readme_table`` writes it anew. The suites cannot supply it, since they do not record every
-assumption and bound. Only the proofs for every n come from them.
+assumption and bound. Only the proofs for every n come from them. A ◐ has its first limits, which
+do not depend on the machine.
 """
-
-from collections.abc import Iterator
 
 import pytest
 
 from conclave import check
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
 from tests.regression.suites.test_shipped_claims import CLASSICS, README, recorded_nodes
 
@@ -38,33 +37,28 @@ def phrase(assumption: Assumption) -> str:
     """Shorten the texts that name rules or give advice. Any other text is quoted, so no assumption is dropped."""
     match assumption.kind:
         case AssumptionKind.WAITS:
-            return "all other timeouts wait for the messages in transit"
+            return "timeouts that are not early wait for the messages in transit"
         case AssumptionKind.EXPIRES:
             return "every timeout expires eventually"
         case AssumptionKind.TIES_STOP:
             return "timeouts do not tie forever"
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
-            return "at most one timeout expires early"  # whether a check covers more depends on the machine
+            return ""  # the cell has their number
     text = assumption.phrase or str(assumption)
     return text.replace(" (see longest_stall=)", "").partition("; the resolution")[0]
-
-
-def conditions(verdict: Verdict) -> Iterator[str]:
-    yield from map(phrase, verdict.assumptions)
-    for limit in verdict.stated_extent.limits:
-        if limit.kind is not LimitKind.TIMING:  # it repeats an assumption
-            yield f"checked as long as {limit.text}"
 
 
 def cell(model: str, verdict: Verdict) -> str:
     if verdict.outcome is Outcome.VIOLATED:
         return "✗"
     assert verdict.outcome is Outcome.HOLDS and not verdict.vacuous, (model, verdict.property)
-    if verdict.is_almost_sure:
-        return "✓ with probability 1"
-    if recorded_nodes(model, 1, verdict.property, Outcome.HOLDS, "every-n"):
-        return "✓ for every n"
-    return "✓"
+    is_proved = recorded_nodes(model, 1, verdict.property, Outcome.HOLDS, "every-n")
+    words = ["with probability 1"] * verdict.is_almost_sure
+    if verdict.bounded_by:
+        words.append(describe_cutoffs(verdict.bounded_by) + ("; `every-n` proves it" if is_proved else ""))
+    elif is_proved:
+        words.append("for every n")
+    return f"{verdict.sign} {', '.join(words)}".rstrip()
 
 
 def title(model: str) -> str:
@@ -77,10 +71,10 @@ def line(*cells: str) -> str:
 
 
 def row(model: str) -> str:
-    run = check(model, n=3, crashes=1, properties=PROPERTIES)
+    run = check(model, n=3, crashes=1, properties=PROPERTIES).within_first_limits()
     verdicts = [run.verdict(name) for name in PROPERTIES]
     proved = [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]
-    assumed = dict.fromkeys(text for verdict in proved for text in conditions(verdict))
+    assumed = dict.fromkeys(filter(None, (phrase(one) for verdict in proved for one in verdict.assumptions)))
     return line(title(model), *(cell(model, verdict) for verdict in verdicts), "; ".join(assumed) or "none")
 
 

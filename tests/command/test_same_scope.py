@@ -31,8 +31,8 @@ def result():
 
 def test_a_row_names_the_horizon_if_any_proof_ends_there(result):
     beyond, bounded = result.verdict("termination"), result.verdict("uniqueness")
-    assert BOUNDED not in caveat_of([beyond])
-    assert BOUNDED in caveat_of([beyond, bounded])
+    assert "while term[i] < 3" not in caveat_of([beyond])
+    assert "while term[i] < 3" in caveat_of([beyond, bounded])
 
 
 def test_a_doubt_brings_the_horizon_back(result):

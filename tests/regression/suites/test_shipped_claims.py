@@ -89,7 +89,9 @@ def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
             assert 3 in recorded_nodes(model, 1, name, Outcome.VIOLATED), (model, name)
             continue
 
-        by_chance, proved = re.fullmatch(r"✓( with probability 1)?( for every n)?", cell).groups()
+        assert re.fullmatch(r"✓( with probability 1)?( for every n)?|◐ [^✓]*\d[^✓]*", cell), cell
+        by_chance = "with probability 1" in cell
+        proved = cell.endswith(("for every n", "`every-n` proves it"))
         nodes = 4 if model in with_four_nodes else 3
         for crashes in (1, 2) if model in TOLERANT else (1,):
             assert max(recorded_nodes(model, crashes, name, Outcome.HOLDS)) == nodes, (model, name, crashes)
