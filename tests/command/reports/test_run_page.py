@@ -349,8 +349,8 @@ class Terms(Election):
 
 def test_a_chip_keeps_every_qualifier() -> None:
     page = run_report(check(Terms, bounded=True))
-    assert "✓ uniqueness (up to the horizon)<" in page
-    assert "○ validity (up to the horizon, vacuously)<" in page
+    assert "◐ uniqueness (while term &lt; 2)<" in page
+    assert "○ validity (while term &lt; 2, vacuously)<" in page
 
 
 @pytest.mark.parametrize("width", [1280, 390])

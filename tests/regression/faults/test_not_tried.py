@@ -22,6 +22,7 @@ from conclave.language.model import Model
 from conclave.regression.faults.faults import faults_of, switched_off
 from conclave.regression.faults.job import _provisional
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import cases, middle, some
 
@@ -234,7 +235,8 @@ class Terms(Election):
     off = ("crashes", "partitions", "broken_links", "cut_links", "wrong_suspicions")
     words = ["faults", "./model.py", *(f"{name}=0" for name in off), "--seconds", "inf"]
     assert main([*words, "--suite", "terms.toml"]) == 0
-    assert "covered up to the horizon: term < 2 vacuous validity" in " ".join(capsys.readouterr().out.split())
+    output = " ".join(capsys.readouterr().out.split())
+    assert "◐ no fault holds while term < 2" in output and "vacuous validity" in output
 
     suite = Path("terms.toml").read_text()
     assert tomllib.loads(suite)["configuration"][0]["vacuous"] == ["validity"]
@@ -248,6 +250,7 @@ class Terms(Election):
 
 
 def test_an_unfinished_row_does_not_hold_up_to_the_horizon() -> None:
-    verdict = check("raft", n=2, partitions=1, properties="uniqueness").verdict("uniqueness")
+    result = check("raft", n=2, partitions=1, properties="uniqueness")
+    verdict = result.verdict("uniqueness")
     assert verdict.outcome is Outcome.HOLDS and verdict.horizon
-    assert _provisional(verdict).outcome is Outcome.UNKNOWN
+    assert _provisional(Request(result.model), result).verdict("uniqueness").outcome is Outcome.UNKNOWN

@@ -38,7 +38,7 @@ def claimed_proofs():
         for phrase in re.split("[,;] ", faults):
             parameters |= phrases.get(phrase, {re.sub("[ -]", "_", phrase): "unlimited"})
         for model in re.findall("`(.+?)`", models):
-            for name in re.sub(", (of two servers|up to the horizon)$", "", properties).split(", "):
+            for name in re.sub(", (of two servers|within its bound)$", "", properties).split(", "):
                 yield model, name, parameters
 
 
