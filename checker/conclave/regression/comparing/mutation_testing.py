@@ -273,7 +273,7 @@ def _classify(
     different: list[tuple[Configuration, Request, Run]] = []
     status = MutantStatus.SURVIVED
     other_results = []
-    caveats = []
+    caveats: list[str] = []
     for base in baselines:
         request = _request(model, base.configuration, deadline)
         has_same_graph = bool(base.fingerprint) and fingerprint(request) == base.fingerprint
