@@ -37,7 +37,6 @@ pytestmark = pytest.mark.usefixtures("wrapping")
 
 MAJOR = ["uniqueness", "termination", "recovery", "mine"]
 MINOR = ["no model error", "validity", "agreement", "no dead end"]
-BOUNDS = {LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK}
 ERRORS = {LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS}
 
 # Each value has a token in angle brackets, by which the output is searched.
@@ -91,12 +90,14 @@ def results(draw):
 
 
 def tokens_of(verdict, result):
-    lifted = set(BOUNDS) if verdict.is_proved_beyond else set()
+    lifted = set()
     for other in result.verdicts:
         if other.property == "no model error" and other.is_proof and verdict.is_proof:
             is_as_wide = all(limit in verdict.limits and limit.kind not in ERRORS for limit in other.limits)
             if is_as_wide and other.extent.setting == verdict.extent.setting:
                 lifted |= ERRORS
+    if verdict.is_proof:  # its cutoffs name these, on its own line
+        lifted |= {*LimitKind} - {LimitKind.MODEL_ERRORS}
     limits = [limit.text for limit in verdict.limits if limit in LIMITS and limit.kind not in lifted]
     return {*limits, *verdict.extent.setting.faults, *(one.text or one.condition for one in verdict.assumptions)}
 
@@ -137,7 +138,8 @@ def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():
     result = check(Knocking, properties=["termination", "served"])
     assert result.holds and not any(verdict.vacuous for verdict in result.verdicts)
     text = f"{scope_text(result)}\n{notes_text(result)}"
-    assert "up to the horizon: serial < 3 (no model error)" in text
+    assert "serial < 3" not in text and verdicts_text(result).count("serial < 3") == 1
+    assert re.search("◐ no model error +holds while serial < 3", verdicts_text(result))
     assert "any number of early timeouts" in text and "at most 1 early" not in text
 
 

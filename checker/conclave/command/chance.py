@@ -48,6 +48,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
+    from conclave.semantics.results.covering import shared_cutoffs
     from conclave.semantics.results.election_properties import unclaimed_properties
 
     deadline = Deadline(args.seconds)
@@ -81,7 +82,8 @@ def run(args: argparse.Namespace) -> int:
     else:
         print(f"{result.title}\n")
         show_chances(result.chances)
-        notes = list(notes_on_first_budget(result))
+        notes = [f"the runs are followed only {cutoff.text}" for cutoff in shared_cutoffs(result.verdicts)]
+        notes += notes_on_first_budget(result)
         if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):
             notes.append("the model does not claim agreement; --until elected asks only for a live leader")
         print("\n" + join_lines([scope_text(result), labeled("note", *notes)]))
