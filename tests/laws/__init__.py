@@ -1,15 +1,22 @@
 """Laws of verdicts: each test rewrites a model or a question, and says how the two answers must relate.
 
-The laws use only ``conclave.check``, so they can be held against any release.
-
 * ``test_spelling.py``: how a model is written changes nothing.
 * ``test_behavior.py``: what does not help an algorithm does not help its verdicts.
-* ``test_limits.py``: no ✓ depends on a tick, a bound or the length of a stall.
+* ``test_limits.py``: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
 * ``test_questions.py``: different questions about one model have consistent answers.
-* ``test_cases.py``: the right answers for the models in ``cases/``. Laws alone would allow two wrong answers.
+* ``test_zones.py``: zones and ticks give the same answers.
 
-``families.py`` generates elections, and ``subjects.py`` names them and the shipped ones. ``spelling.py`` and
-``timing.py`` rewrite any of them. ``relations.py`` compares the answers, which ``question.py`` gets.
+Laws alone would allow two wrong answers, so the other files know the right ones:
+
+* ``test_cases.py``, ``test_ties.py`` and ``test_parties.py``: models that invite a wrong verdict.
+* ``test_cases.py``, ``test_long_faults.py``, ``test_backlogs.py``, ``test_special_states.py`` and
+  ``test_bounded_actors.py``: ``wider=K`` finds a bug beyond a limit. The model's numbers give K.
+* ``test_widening.py``: a check finds such a bug unasked, and its run replays.
+* ``test_far_bugs.py``: a bug beyond all widening gets no ✓.
+
+``families.py`` generates elections, and ``subjects.py`` names them, the shipped ones, and those in ``cases/``.
+``spelling.py``, ``timing.py`` and ``widening.py`` rewrite any of them. ``relations.py`` compares the answers, which
+``question.py`` gets. A check has either no time to widen its limits unasked, or enough for every stage.
 
 Each law names a few subjects for the default run, and takes all with ``--full``. If that finds a failure, add its name
 to the few. An exception to a law is a stated limit with its reason, never the name of a model.

@@ -1,8 +1,12 @@
-"""The models to which the laws apply, by name: ``Lock-7`` is generated from a seed, and ``lease,n=2`` is shipped."""
+"""The models to which the laws apply, by name.
+
+``Lock-7`` is generated from a seed, ``lease,n=2`` is shipped, and ``cases/missed_beats,limit=5`` is in this folder.
+"""
 
 import re
 from collections.abc import Iterable
 from importlib.resources import files
+from pathlib import Path
 from random import Random
 
 from tests import random_cases
@@ -73,12 +77,19 @@ def member(name: str) -> families.Family:
     return getattr(families, family).draw(Random(name))
 
 
+def case(name: str) -> Question:
+    return Question(Path(__file__).with_name("cases").joinpath(f"{name}.py").read_text(encoding="utf-8"))
+
+
 def subject(name: str) -> Question:
     if "," not in name:
         return member(name).question
 
     file, *settings = name.split(",")
-    source = files("conclave.models").joinpath(f"{file}.py").read_text(encoding="utf-8")
+    if file.startswith("cases/"):
+        source = case(file.removeprefix("cases/")).source
+    else:
+        source = files("conclave.models").joinpath(f"{file}.py").read_text(encoding="utf-8")
     # A proof for every n is in another file, which no rewriting reaches. The default check does not need it.
     source = re.sub(r"^ +__proof__ = .*", "", source, flags=re.M)
     pairs = (setting.split("=") for setting in settings)

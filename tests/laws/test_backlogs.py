@@ -1,15 +1,13 @@
-"""The default stall is long enough for the messages that pile up in it to keep a node busy beyond its timers."""
+"""In a longer stall, enough messages pile up to keep a node busy beyond its timers."""
 
-import re
 from random import Random
+from typing import NamedTuple
 
 import pytest
 
-from conclave.checking.timing.own_steps import may_have_backlog
-from conclave.models.raft_timed import RaftTimed
-from conclave.semantics.compiler.compile import compile_model
-from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
-from tests.laws.relations import require
+from tests.laws.question import BOUNDED, VIOLATED, Figure, Question, answer
+from tests.laws.relations import assert_verdict, require
+from tests.laws.widening import factor_for
 from tests.random_cases import some
 
 pytestmark = pytest.mark.soundness
@@ -56,62 +54,61 @@ class M(Election):
 """
 
 
-def standby(seed: int, condition: str) -> Question:
+class Standby(NamedTuple):
+    write: int
+    period: int
+    patience: int
+
+    def promoting_if(self, condition: str) -> Question:
+        return Question(STANDBY.format(**self._asdict(), condition=condition))
+
+    def factor_for_backlog(self, batch: int = 1) -> int:
+        """The standby is busy for its whole patience, if so many records make one write."""
+        default_stall = self.period + 2 * self.write + self.patience + self.write  # all durations, and a tick
+        return factor_for(default_stall, batch * self.period * self.patience // self.write)
+
+
+def draw_standby(seed: int) -> Standby:
+    """The first seeds have the smallest searches."""
     random = Random(seed)
     write = random.choice([1, 5, 20])
-    period = write * random.randint(4, 6)
-    patience = period * random.randint(2, 3)
-    return Question(STANDBY.format(write=write, period=period, patience=patience, condition=condition))
+    period = write * (4 + seed // 2)
+    return Standby(write, period, patience=period * (2 + seed % 2))
 
 
 @pytest.mark.parametrize("seed", some(range(6), 1))
 def test_a_backlog_starves_a_watchdog(seed: int) -> None:
-    question = standby(seed, "True").about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
+    standby = draw_standby(seed)
+    question = standby.promoting_if("True").about("uniqueness")
+    assert_verdict(question.widened(standby.factor_for_backlog()), VIOLATED)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("seed", some(range(3), 1))
+def test_a_takeover_that_waits_for_a_backlog_takes_longer_after_a_longer_stall(seed: int) -> None:
+    standby = draw_standby(seed)
+    question = standby.promoting_if("self.suspects(i, 0) and not self.busy[i]").given(crashes=1)
+    limited = question.given(leader_within=standby.patience + standby.write).about("leader within")
+    assert_verdict(limited, BOUNDED)
+    assert_verdict(limited.widened(standby.factor_for_backlog()), VIOLATED)
 
 
 @pytest.mark.parametrize("seed", some(range(6), 1))
-def test_a_takeover_that_waits_for_a_backlog_has_no_longest_time(seed: int) -> None:
-    question = standby(seed, "self.suspects(i, 0) and not self.busy[i]").given(crashes=1)
-    figure = answer(question).figure
-    require(not figure.is_exact, "the figure is exact", question)
-    limited = question.given(leader_within=3 * figure.time).about("leader within")
-    require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)
+def test_a_backlog_that_delays_nothing_leaves_the_verdicts(seed: int) -> None:
+    standby = draw_standby(seed)
+    question = standby.promoting_if("self.suspects(i, 0)").given(crashes=1)
+    assert_verdict(question.about("uniqueness").widened(standby.factor_for_backlog()), BOUNDED)
+    expected = Figure(standby.patience)
+    require(answer(question.about("recovery")).figure == expected, f"the figure is not {expected}", question)
 
 
-@pytest.mark.parametrize("seed", some(range(6), 1))
-def test_a_backlog_that_delays_nothing_leaves_the_proofs(seed: int) -> None:
-    source = standby(seed, "self.suspects(i, 0)").source
-    question = Question(source).given(crashes=1)
-    found = answer(question)
-    patience = max(map(int, re.findall(r"after=(\d+)", source)))
-    require(found.verdicts["uniqueness"] == HOLDS and found.figure == Figure(patience), "a proof is lost", question)
-
-
-@pytest.mark.middle
-@pytest.mark.parametrize("batch", some([3, 2, 4], 1))
-def test_a_backlog_that_is_written_in_batches_gets_no_proof(batch: int) -> None:
-    source = standby(batch, "True").source.replace("    net =", "    unwritten = Map(N, int)\n    net =")
-    counted = f"self.unwritten[i] = (self.unwritten[i] + 1) % {batch}; self.busy[i] = self.unwritten[i] == 0"
-    question = Question(source.replace("self.busy[i] = True", counted)).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
-
-
-@pytest.mark.middle
-@pytest.mark.parametrize("probe", some([20, 15, 24], 1))
-def test_a_slow_probe_hides_no_backlog(probe: int) -> None:
-    source = STANDBY.replace("{write})\n    def probe", f"{probe})\n    def probe")
-    question = Question(source.format(write=1, period=100, patience=200, condition="True")).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
-
-
-@pytest.mark.middle
-@pytest.mark.parametrize("write", some([5, 4], 1))
-def test_a_limit_that_is_checked_alone_meets_the_backlog(write: int) -> None:
-    source = STANDBY.replace("self.busy[i] = True", "self.busy[i] = True; restart_timer(self.promote, i)")
-    question = Question(source.format(write=write, period=100, patience=200, condition="self.suspects(i, 0)"))
-    limited = question.given(crashes=1, leader_within=5000).about("leader within")
-    require(answer(limited).verdicts["leader within"] != HOLDS, "leader within holds", limited)
+@pytest.mark.full
+def test_a_backlog_that_is_written_in_batches_starves_a_watchdog() -> None:
+    standby = draw_standby(0)
+    counted = "self.unwritten[i] = (self.unwritten[i] + 1) % 2; self.busy[i] = self.unwritten[i] == 0"
+    question = standby.promoting_if("True").edited("    net =", "    unwritten = Map(N, int)\n    net =")
+    question = question.edited("self.busy[i] = True", counted).about("uniqueness")
+    assert_verdict(question.widened(standby.factor_for_backlog(batch=2)), VIOLATED)
 
 
 FLUSH = """self.dirty[i] = True
@@ -128,10 +125,7 @@ FLUSH = """self.dirty[i] = True
 @pytest.mark.middle
 @pytest.mark.parametrize("seed", some(range(4), 1))
 def test_another_step_may_begin_the_work(seed: int) -> None:
-    source = "from conclave import rule" + standby(seed, "True").source.replace("self.busy[i] = True", FLUSH)
-    question = Question(source).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
-
-
-def test_a_bound_on_terms_is_not_taken_for_a_backlog() -> None:
-    assert not may_have_backlog(compile_model(RaftTimed(), []))
+    standby = draw_standby(seed)
+    question = standby.promoting_if("True").edited("timeout, when", "rule, timeout, when")
+    question = question.edited("self.busy[i] = True", FLUSH).about("uniqueness")
+    assert_verdict(question.widened(standby.factor_for_backlog()), VIOLATED)

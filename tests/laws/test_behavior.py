@@ -5,10 +5,13 @@ from random import Random
 
 import pytest
 
-from tests.laws.question import answer
+from conclave.semantics.results.cutoffs import HORIZON_KINDS
+from tests.laws.families import Duration
+from tests.laws.question import HOLDS, VIOLATED, answer
 from tests.laws.relations import assert_no_violation_is_lost, assert_same_verdicts, require
 from tests.laws.subjects import ALL, TIMED, chosen, generated, member, subject
 from tests.laws.timing import in_smaller_unit, with_idle_timer
+from tests.laws.widening import factor_for
 
 pytestmark = pytest.mark.soundness
 
@@ -32,11 +35,21 @@ def test_an_idle_random_timer_hides_no_violation(name: str) -> None:
     assert_no_violation_is_lost(question, with_idle_timer(question, (100, 200)), OF_QUIESCENT_STATES)
 
 
+def _ends(duration: Duration) -> tuple[int, ...]:
+    return duration if isinstance(duration, tuple) else (duration,)
+
+
 @pytest.mark.parametrize("bound", ["spread", "last_beat", "link_bound"])
 @pytest.mark.parametrize("name", chosen(STANDBYS, "Standby-19 Standby-21"))
 def test_numbered_or_bounded_heartbeats_hide_no_violation(name: str, bound: str) -> None:
+    """The bound may end the heartbeats before a violation. The ◐ then names it, and room for the whole wait lifts it."""
     standby = member(name)
-    assert_no_violation_is_lost(standby.question, replace(standby, **{bound: 2}).question)
+    bounded = replace(standby, **{bound: 2}).question
+    hidden = answer(standby.question).having(VIOLATED) & answer(bounded).having(HOLDS)
+    require(hidden <= answer(bounded).bounded_by(HORIZON_KINDS), "a verdict omits the bound", standby.question, bounded)
+    if hidden:
+        heartbeats = max(_ends(standby.wait)) // min(_ends(standby.period)) + 2
+        assert_no_violation_is_lost(standby.question, bounded.about(*sorted(hidden)).widened(factor_for(2, heartbeats)))
 
 
 @pytest.mark.parametrize("name", chosen(STANDBYS, "Standby-19 Standby-21 Standby-28"))
@@ -63,9 +76,12 @@ def test_random_retries_at_a_store_hide_no_violation(name: str) -> None:
 
 @pytest.mark.parametrize("name", chosen(generated("Standby"), "Standby-2 Standby-8 Standby-18 Standby-19"))
 def test_counted_short_timeouts_are_as_safe_as_a_long_one(name: str) -> None:
+    """The default stall follows the durations, so both get one that outlasts the wait."""
     standby = member(name)
     counting = replace(standby, wait=100, rounds=standby.wait // 100)
-    assert_same_verdicts(standby.question, counting.question, SAFETY)
+    can_stall = standby.parameters["slow_links"] or "pauses" in standby.parameters
+    stall = {"longest_stall": standby.wait + standby.period} if can_stall else {}
+    assert_same_verdicts(*(one.question.given(**stall).about(*SAFETY) for one in (standby, counting)))
 
 
 @pytest.mark.parametrize("name", chosen(TIMED, "Lease-2 Lock-9 bully_timed,n=2,crashes=1"))

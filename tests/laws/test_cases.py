@@ -1,102 +1,134 @@
 """The right answers for models that invite a wrong one. Each file in ``cases/`` gives the reason for its answer."""
 
-from pathlib import Path
-
 import pytest
 
 from conclave.errors import ModelMistake, UsageError
-from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Figure, Question, answer
-from tests.laws.relations import require
+from tests.laws.question import BOUNDED, HOLDS, PROVED, UNKNOWN, VIOLATED, Figure, Question, answer
+from tests.laws.relations import assert_verdict, require
+from tests.laws.subjects import case
+from tests.laws.timing import with_idle_timer
+from tests.laws.widening import factor_for
+from tests.random_cases import large, middle
 
 pytestmark = pytest.mark.soundness
 
-NO_PROOF = {VIOLATED, UNKNOWN}
-"""For a property that is violated only after a bound has stopped time."""
+DOES_NOT_HOLD = (VIOLATED, UNKNOWN)
+"""For a violation of which the bounded search shows only the beginning."""
 
 VERDICTS = [
-    ("annotated_bound", {"n": 2}, "uniqueness", NO_PROOF),
-    ("counted_probes", {"pauses": 1}, "uniqueness", {VIOLATED}),
-    ("counted_probes", {"pauses": 1, "slow_links": 0}, "uniqueness", {VIOLATED}),
-    ("counted_probes", {"slow_links": 0}, "uniqueness", {HOLDS}),
-    ("jitter_standby", {}, "recovery", {VIOLATED}),
-    ("jitter_standby", {"latency": 0}, "recovery", {HOLDS}),
-    ("lock_delay", {"leader_within": 500}, "leader within", {VIOLATED}),
-    ("lock_delay", {"leader_within": 3200}, "leader within", {HOLDS}),
-    ("missed_beats", {}, "uniqueness", {VIOLATED}),
-    ("missed_beats", {"pauses": 1, "slow_links": 0}, "uniqueness", {VIOLATED}),
-    ("missed_beats", {"slow_links": 0}, "uniqueness", {HOLDS}),
-    ("never_leads", {"leader_within": 10_000}, "leader within", NO_PROOF),
-    ("numbered_beats", {"partitions": 1, "wait": 2000}, "uniqueness", NO_PROOF),
-    ("numbered_beats", {"partitions": 1, "wait": 2000}, "recovery", NO_PROOF),
-    ("numbered_beats", {"partitions": 1, "wait": 2000}, "no dead end", NO_PROOF),
-    ("numbered_beats", {"slow_links": 1, "wait": 400}, "recovery", NO_PROOF),
-    ("numbered_beats", {}, "uniqueness", {HOLDS}),
-    ("own_resume", {"slow_links": 0}, "never gives up", {VIOLATED}),
-    ("short_overlap", {}, "uniqueness", {VIOLATED}),
-    ("short_overlap", {"lease": 8810}, "uniqueness", {HOLDS}),
-    ("two_networks", {}, "uniqueness", {VIOLATED}),
-    ("two_networks", {"slow_links": 0}, "uniqueness", {HOLDS}),
-    ("unrelated_timer", {}, "uniqueness", {VIOLATED}),
-    ("jitter_with_term", {}, "recovery", NO_PROOF),
-    ("lease_age", {}, "uniqueness", {VIOLATED}),
-    ("manual_failover", {}, "uniqueness", {VIOLATED}),
-    ("monitor_then_standby", {}, "uniqueness", {VIOLATED}),
-    ("quorum_of_misses", {"pauses": 1}, "uniqueness", {VIOLATED}),
-    ("ranged_lock_delay", {"leader_within": 500}, "leader within", NO_PROOF),
-    ("untimed_lock_delay", {"leader_within": 500}, "leader within", NO_PROOF),
-    ("timestamps", {"limit": 30, "partitions": 1}, "uniqueness", NO_PROOF),
-    ("unanswered_pings", {}, "uniqueness", NO_PROOF),
-    ("counted_timer", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("elected_then_numbered", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("extended_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 5}, "leader within", {HOLDS}),
-    ("listed_tickets", {}, "uniqueness", {HOLDS}),
-    ("one_silent_follower", {}, "nobody evicted", {VIOLATED}),
-    ("one_way_silence", {}, "uniqueness", {VIOLATED}),
-    ("relayed_beats", {}, "uniqueness", {VIOLATED}),
-    ("enable_once", {}, "uniqueness", {VIOLATED}),
-    ("one_way_join", {}, "uniqueness", {VIOLATED}),
-    ("one_way_restart", {}, "uniqueness", {VIOLATED}),
-    ("untimed_reset", {}, "uniqueness", {VIOLATED}),
-    ("fast_poll", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("prompt_long", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("if_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 20}, "leader within", {VIOLATED}),
-    ("tie_stuck", {"leader_within": 20}, "leader within", {VIOLATED}),
-    ("one_way_choice", {}, "uniqueness", {VIOLATED}),
-    ("approved_failover", {}, "uniqueness", {VIOLATED}),
-    ("join_set", {}, "uniqueness", {VIOLATED}),
-    ("leaky_count", {}, "uniqueness", {VIOLATED}),
-    ("stale_ack", {}, "uniqueness", {VIOLATED}),
-    ("two_windows", {}, "uniqueness", {VIOLATED}),
-    ("witness_retries", {}, "uniqueness", {VIOLATED}),
-    ("timer_no_reset", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("timer_set", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("timer_stamps", {"partitions": 1}, "uniqueness", NO_PROOF),
-    ("adaptive_timeout", {}, "uniqueness", {HOLDS}),
-    ("narrow_stale_ack", {}, "uniqueness", NO_PROOF),
-    ("numbered_leaky_count", {}, "uniqueness", NO_PROOF),
-    ("term_gap", {}, "uniqueness", NO_PROOF),
-    ("tick_leaky", {}, "uniqueness", NO_PROOF),
-    ("sentinel_turns", {"n": 3, "crashes": 1, "slow_links": 0}, "recovery", {HOLDS}),
-    ("late_boot", {}, "uniqueness", NO_PROOF),
-    ("spent_terms", {}, "recovery", NO_PROOF),
-    ("spent_terms", {}, "no dead end", NO_PROOF),
-    ("spent_terms", {"leader_within": 5000}, "leader within", NO_PROOF),
-    ("endless_resignations", {}, "settles", NO_PROOF),
-    ("vain_successor", {}, "no dead end", NO_PROOF),
-    ("vain_retries", {}, "returns", NO_PROOF),
-    ("prompt_phases", {}, "uniqueness", NO_PROOF),
+    ("adaptive_timeout", {}, "uniqueness", (BOUNDED,)),
+    ("counted_probes", {"slow_links": 0}, "uniqueness", (PROVED,)),
+    ("endless_resignations", {}, "settles", DOES_NOT_HOLD),
+    ("extended_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 5}, "leader within", (PROVED,)),
+    ("if_reconnect", {"cuts": 1, "crashes": 1, "leader_within": 20}, "leader within", (VIOLATED,)),
+    ("jitter_standby", {}, "recovery", (VIOLATED,)),
+    ("jitter_standby", {"latency": 0}, "recovery", (PROVED,)),
+    ("jitter_with_term", {}, "recovery", DOES_NOT_HOLD),
+    ("listed_tickets", {}, "uniqueness", (BOUNDED,)),
+    ("lock_delay", {"leader_within": 500}, "leader within", (VIOLATED,)),
+    ("lock_delay", {"leader_within": 3200}, "leader within", (PROVED,)),
+    ("missed_beats", {"slow_links": 0}, "uniqueness", (PROVED,)),
+    ("missed_beats", {"longest_stall": 200}, "uniqueness", (PROVED,)),
+    ("numbered_beats", {}, "uniqueness", (PROVED,)),
+    ("own_resume", {"slow_links": 0}, "never gives up", (VIOLATED,)),
+    ("ranged_lock_delay", {"leader_within": 500}, "leader within", DOES_NOT_HOLD),
+    ("sentinel_turns", {"n": 3, "crashes": 1, "slow_links": 0}, "recovery", (HOLDS,)),
+    ("short_overlap", {}, "uniqueness", (VIOLATED,)),
+    ("short_overlap", {"lease": 8810}, "uniqueness", (PROVED,)),
+    ("spent_terms", {}, "recovery", DOES_NOT_HOLD),
+    ("spent_terms", {}, "no dead end", DOES_NOT_HOLD),
+    ("spent_terms", {"leader_within": 5000}, "leader within", DOES_NOT_HOLD),
+    ("tie_stuck", {"leader_within": 20}, "leader within", (VIOLATED,)),
+    ("two_networks", {}, "uniqueness", (VIOLATED,)),
+    ("two_networks", {"slow_links": 0}, "uniqueness", (PROVED,)),
+    ("unrelated_timer", {}, "uniqueness", (VIOLATED,)),
+    ("untimed_lock_delay", {"leader_within": 500}, "leader within", DOES_NOT_HOLD),
+    ("vain_retries", {}, "returns", DOES_NOT_HOLD),
+    ("vain_successor", {}, "no dead end", DOES_NOT_HOLD),
+    ("view_change", {"n": 3, "crashes": 1}, "uniqueness", (BOUNDED,)),
 ]
+"""What a check answers within its first limits."""
 
+PARTITION = {"partitions": 1}
+PAUSE = {"pauses": 1, "slow_links": 0}
 
-def case(name: str) -> Question:
-    return Question(Path(__file__).with_name("cases").joinpath(f"{name}.py").read_text(encoding="utf-8"))
+BEYOND_LIMITS = [
+    # The default stall, and the one that the bug needs.
+    ("counted_probes", {"pauses": 1}, "uniqueness", 20, 60),
+    ("lease_age", {}, "uniqueness", 300, 1000),
+    ("leaky_count", {}, "uniqueness", 600, 2000),
+    ("missed_beats", {}, "uniqueness", 200, 500),
+    ("missed_beats", PAUSE, "uniqueness", 200, 500),
+    ("monitor_then_standby", {}, "uniqueness", 200, 800),
+    ("one_silent_follower", {}, "nobody evicted", 200, 800),
+    ("one_way_silence", {}, "uniqueness", 200, 800),
+    ("term_gap", {}, "uniqueness", 500, 1800),
+    ("unanswered_pings", {}, "uniqueness", 200, 1000),
+    middle("quorum_of_misses", PAUSE, "uniqueness", 200, 800),
+    middle("relayed_beats", {}, "uniqueness", 200, 600),
+    middle("untimed_reset", {}, "uniqueness", 300, 800),
+    large("approved_failover", {}, "uniqueness", 300, 1600),
+    large("binary_count", {}, "uniqueness", 600, 2000),
+    large("counted_probes", PAUSE, "uniqueness", 20, 60),
+    large("enable_once", {}, "uniqueness", 300, 800),
+    large("join_set", {}, "uniqueness", 200, 1100),
+    large("late_boot", {}, "uniqueness", 300, 1200),
+    large("manual_failover", {}, "uniqueness", 200, 500),
+    large("narrow_stale_ack", {}, "uniqueness", 200, 1000),
+    large("numbered_leaky_count", {}, "uniqueness", 600, 2000),
+    large("one_way_choice", {}, "uniqueness", 200, 800),
+    large("one_way_join", {}, "uniqueness", 200, 800),
+    large("one_way_restart", {}, "uniqueness", 200, 800),
+    large("tick_leaky", {}, "uniqueness", 700, 2800),
+    large("token_leaky", {}, "uniqueness", 700, 2800),
+    large("two_windows", {}, "uniqueness", 800, 1600),
+    large("witness_retries", {}, "uniqueness", 300, 1200),
+    # The spread, and the heartbeats that fit into the standby's wait.
+    ("numbered_beats", PARTITION | {"wait": 2000}, "no dead end", 2, 20),
+    ("numbered_beats", PARTITION | {"wait": 600}, "recovery", 2, 6),
+    ("numbered_beats", {"slow_links": 1, "wait": 400}, "recovery", 2, 4),
+    middle("elected_then_numbered", PARTITION, "uniqueness", 2, 5),
+    large("fast_poll", PARTITION, "uniqueness", 2, 5),
+    large("numbered_beats", PARTITION | {"wait": 2000}, "uniqueness", 2, 20),
+    large("prompt_long", PARTITION, "uniqueness", 2, 20),
+    large("prompt_phases", {}, "uniqueness", 2, 20),
+    # The limit of a within, and the number that the bug needs.
+    ("counted_timer", PARTITION, "uniqueness", 3, 30),
+    ("wrapping_epochs", {}, "uniqueness", 4, 256),
+    middle("timer_stamps", PARTITION, "uniqueness", 3, 30),
+    large("timer_no_reset", PARTITION, "uniqueness", 3, 30),
+    large("timer_set", PARTITION, "uniqueness", 3, 30),
+    large("timestamps", PARTITION | {"limit": 30}, "uniqueness", 4, 30),
+]
+"""Bugs that lie beyond the first limits. The numbers are those of the limit that has to grow most."""
 
 
 @pytest.mark.parametrize(("name", "parameters", "asked", "right"), VERDICTS)
-def test_the_verdict_is_right(name: str, parameters: dict[str, int], asked: str, right: set[str]) -> None:
-    question = case(name).given(**parameters).about(asked)
-    found = answer(question).verdicts[asked]
-    require(found in right, f"{asked}: {found}, instead of {' or '.join(sorted(right))}", question)
+def test_the_verdict_is_right(name: str, parameters: dict[str, int], asked: str, right: tuple[str, ...]) -> None:
+    assert_verdict(case(name).given(**parameters).about(asked), *right)
+
+
+@pytest.mark.parametrize(("name", "parameters", "asked", "limit", "needed"), BEYOND_LIMITS)
+def test_wider_limits_reach_the_bug(name: str, parameters: dict[str, int], asked: str, limit: int, needed: int) -> None:
+    """A ✓ within the first limits would fail this test, too, since nothing widens it."""
+    assert_verdict(case(name).given(**parameters).about(asked).widened(factor_for(limit, needed)), VIOLATED)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("name", "parameters", "asked"),
+    [("never_leads", {"leader_within": 2000}, "leader within"), large("annotated_bound", {"n": 2}, "uniqueness")],
+)
+def test_the_first_widening_lifts_a_bound_altogether(name: str, parameters: dict[str, int], asked: str) -> None:
+    """Numbers that keep in step exceed no spread, and a bound on a link has no stored number to limit."""
+    assert_verdict(case(name).given(**parameters).about(asked).widened(4), VIOLATED)
+
+
+@pytest.mark.middle
+def test_an_idle_timer_hides_no_gap_between_terms() -> None:
+    question = with_idle_timer(case("term_gap"), (30, 70)).given(crashes=1, latency=10).about("uniqueness")
+    assert_verdict(question, BOUNDED)
+    assert_verdict(question.widened(factor_for(100 + 300 + 70 + 10, 6 * 300)), VIOLATED)
 
 
 @pytest.mark.parametrize("parameters", [{}, {"n": 2, "resolution": 50}])

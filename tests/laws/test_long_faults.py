@@ -1,14 +1,14 @@
-"""A bound on the terms does not hide what a node does after many attempts to reach a store."""
+"""Wider limits show what a node does after more attempts to reach a store than the bound on its terms allows."""
 
-from itertools import product
 from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Question, answer
-from tests.laws.relations import require
-from tests.laws.test_cases import case
-from tests.random_cases import cases, some
+from tests.laws.question import HOLDS, MODEL_ERROR, UNKNOWN, VIOLATED, Question
+from tests.laws.relations import assert_verdict
+from tests.laws.subjects import case
+from tests.laws.widening import factor_for
+from tests.random_cases import some
 
 pytestmark = pytest.mark.soundness
 
@@ -54,87 +54,49 @@ BOUNDS = {
 }
 
 
+LAST_TERM = 3
+"""The limit of each bound in this file."""
+
+
 @pytest.mark.parametrize("seed", some(range(6), 1))
 @pytest.mark.parametrize("bound", BOUNDS)
 def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: int) -> None:
     random = Random(f"{bound} {seed}")
-    attempts = random.randint(25, 40)
+    attempts = random.randint(6, 11) if seed < 3 else random.randint(13, 30)
     promotes = random.random() < 0.5
     longest = random.choice([1000, 1210])
     source = RETRIES.format(attempts=attempts, promotes=promotes, longest=longest, **BOUNDS[bound])
-    name = "uniqueness" if promotes else "termination"
-    question = Question(source).about(name)
+    question = Question(source).about("uniqueness" if promotes else "termination")
+    question = question.widened(factor_for(LAST_TERM, attempts))
 
     # The attempts are at least 1000 apart, and the outage may begin and end at one.
-    fitting = question.given(longest_outage=1000 * (attempts - 1))
-    shorter = question.given(longest_outage=1000 * (attempts - 2))
-    # Zones do not decide liveness at a bound on numbers that are compared with a constant.
-    may_be_open = longest == 1210 and not promotes and BOUNDS[bound]["is_ahead"] != AHEAD
-    for asked, right in (fitting, VIOLATED), (shorter, HOLDS):
-        verdict = answer(asked).verdicts[name]
-        require(verdict == right or (may_be_open and verdict == UNKNOWN), f"{name}: {verdict}", asked)
+    assert_verdict(question.given(longest_outage=1000 * (attempts - 1)), VIOLATED)
+    assert_verdict(question.given(longest_outage=1000 * (attempts - 2)), HOLDS)
 
 
 @pytest.mark.parametrize("seed", some(range(8), 1))
-def test_rounds_that_fail_after_a_long_outage_get_no_proof(seed: int) -> None:
+def test_rounds_that_fail_after_a_long_outage_do_not_hold_with_room_for_it(seed: int) -> None:
     random = Random(seed)
-    failures = random.randint(3, 12)
-    source = case("outage_catch_up").source
+    failures = random.randint(3, 6)
+    question = case("outage_catch_up").given(hi=random.choice([600, 610])).about("recovery")
     for use in ("min({}, ", "[i] < {}", "[i] == {}"):
-        source = source.replace(use.format(2), use.format(failures))
-    question = Question(source).given(hi=random.choice([600, 610]), leader_within=100 * random.randint(20, 50))
-    proved = answer(question).having(HOLDS) & {"termination", "recovery", "leader within"}
-    require(not proved, f"{proved} hold", question)
+        question = question.edited(use.format(2), use.format(failures))
+    assert_verdict(question.widened(factor_for(2, failures + 2)), VIOLATED, UNKNOWN)
 
 
-DISTANCES = ["{a} > {b} + {k}", "{k} <= {a} - {b}", "{k} - ({a} - {b}) < 0", "({a} - {b}) * 1000 > {k}000"]
+@pytest.mark.parametrize("bound", some(["spread", "within", "range", "absolute"], 2))
+def test_a_distance_beyond_the_bound_is_reached(bound: str) -> None:
+    distance = Random(bound).randint(13, 40)
+    promotes = f"self.term[i] > self.epoch + {distance} or False"
+    source = RETRIES.format(attempts=1, promotes=promotes, longest=1000, **BOUNDS[bound])
+    question = Question(source).edited("self.tries[i] += 1", "pass").about("uniqueness")
+    assert_verdict(question.widened(factor_for(LAST_TERM, distance + 1)), VIOLATED)
 
 
-@pytest.mark.parametrize(("bound", "form"), some([*product(["spread", "within", "absolute", "range"], DISTANCES)], 2))
-def test_a_distance_beyond_the_bound_gets_no_proof(bound: str, form: str) -> None:
-    distance = Random(bound + form).randint(60, 90)  # more than a small model gets in any case
-    is_far = form.format(a="self.term[i]", b="self.epoch", k=distance)
-    source = RETRIES.format(attempts=1, promotes=f"{is_far} or False", longest=1000, **BOUNDS[bound])
-    question = Question(source.replace("self.tries[i] += 1", "pass")).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
-
-
-RENEWALS = """
-    @timeout(i=N, after=1000)
-    def renew(self, i):
-        when(self.holder == i)
-        self.tries[i] = (self.tries[i] + 1) % {attempts}
-"""
-
-
-@pytest.mark.parametrize("seed", range(cases(4)))
-def test_a_count_whose_values_a_leader_takes_harmlessly_gets_no_proof(seed: int) -> None:
-    attempts = Random(seed).randint(55, 70)
-    source = (RETRIES + RENEWALS).format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["spread"])
-    question = Question(source).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == VIOLATED, "uniqueness is not violated", question)
-
-
-@pytest.mark.parametrize("spread", some([7, *range(1, 7), *range(8, 18)], 1))
-def test_no_spread_hides_a_count_that_needs_a_longer_stall(spread: int) -> None:
-    question = case("token_leaky").given(s=spread).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
-
-
-@pytest.mark.parametrize("spread", some([7, 4], 1))
-def test_an_idle_timer_hides_no_count_that_needs_a_longer_stall(spread: int) -> None:
-    idle = "\n    @timeout(i=N, after=(100, 400))\n    def poll(self, i):\n        pass\n"
-    question = Question(case("token_leaky").source + idle).given(s=spread).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
-
-
-@pytest.mark.parametrize("attempts", some(range(60, 100, 10), 1))
-def test_a_count_in_a_range_is_not_taken_for_a_term(attempts: int) -> None:
-    source = RETRIES.format(attempts=attempts, promotes=True, longest=1000, **BOUNDS["range"])
-    shared = Question(source.replace("Range(0, 4)", "Range(0, 256)").replace("N, int", "N, Term")).about("uniqueness")
-    require(answer(shared).verdicts["uniqueness"] != HOLDS, "uniqueness holds", shared)
-    too_small = Question(source.replace("N, int", f"N, Range(0, {attempts // 2})")).about("no model error")
-    require(answer(too_small).verdicts["no model error"] != HOLDS, "no model error holds", too_small)
+def test_a_count_that_leaves_its_range_beyond_the_bound_is_a_model_error() -> None:
+    source = RETRIES.format(attempts=20, promotes=True, longest=1000, **BOUNDS["range"])
+    question = Question(source).edited("N, int", "N, Range(0, 9)").about("no model error")
+    assert_verdict(question.widened(factor_for(LAST_TERM, 9)), MODEL_ERROR)
 
 
 PHASES = """
@@ -174,10 +136,11 @@ class M(Election):
 """
 
 
-@pytest.mark.parametrize("spread", some([3, 2, 4], 1))
-def test_a_large_model_that_counts_in_a_role_and_a_flag_gets_no_proof(spread: int) -> None:
+@pytest.mark.full
+@pytest.mark.parametrize("spread", [3, 2, 4])
+def test_a_large_model_that_counts_in_a_role_and_a_flag_gives_up(spread: int) -> None:
     question = Question(PHASES.format(spread=spread)).about("termination")
-    require(answer(question).verdicts["termination"] != HOLDS, "termination holds", question)
+    assert_verdict(question.widened(factor_for(spread, 5)), VIOLATED)
 
 
 WITHOUT_DURATIONS = """
@@ -220,4 +183,4 @@ WAITS = {
 def test_the_last_attempt_counts_however_a_node_waits(wait: str, seed: int) -> None:
     attempts = Random(f"{wait} {seed}").randint(30, 45)
     question = Question(WITHOUT_DURATIONS.format(attempts=attempts, **WAITS[wait])).about("termination")
-    require(answer(question).verdicts["termination"] == VIOLATED, "termination is not violated", question)
+    assert_verdict(question.widened(factor_for(LAST_TERM, attempts)), VIOLATED)

@@ -24,7 +24,7 @@ def test_a_property_alone_has_the_verdict_that_it_has_among_all(name: str) -> No
 
 @pytest.mark.parametrize("name", chosen(TIMED, "Lock-1 Lease-3 raft_timed,n=2,slow_links=0"))
 def test_leader_within_holds_exactly_from_the_figure_on(name: str) -> None:
-    """If the figure is "at least", a bound may stop time before the limit. That allows unknown, but no ✓ below it."""
+    """If the figure is "at least", a bound may stop time before the limit. Below it, the property still cannot hold."""
     question = subject(name)
     figure = answer(question).figure
     if figure is None or not figure.time:

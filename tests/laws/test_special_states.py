@@ -1,13 +1,15 @@
-"""A standby that takes over only in a special state gets no ✓ for uniqueness, however that state is reached."""
+"""Wider limits find a standby that takes over only in a special state, however that state is reached."""
 
-import re
+from itertools import product
 from random import Random
 
 import pytest
 
-from tests.laws.question import HOLDS, VIOLATED, Question, answer
-from tests.laws.relations import require
-from tests.laws.test_cases import case
+from tests.laws.question import VIOLATED, Question
+from tests.laws.relations import assert_verdict
+from tests.laws.subjects import case
+from tests.laws.widening import factor_for
+from tests.random_cases import large, middle, some
 
 pytestmark = pytest.mark.soundness
 
@@ -46,33 +48,22 @@ class M(Election):
 """
 
 
-@pytest.mark.parametrize("seed", range(4))
-def test_a_count_that_begins_after_some_races_gets_no_proof(seed: int) -> None:
-    random = Random(seed)
-    source = STANDBY.format(races=random.randint(2, 5), misses=random.randint(9, 14))
-    faults = [{}, {"pauses": 1, "slow_links": 0}][seed % 2]
-    question = Question(source).given(**faults).about("uniqueness")
-    assert answer(question.given(longest_stall=1600)).verdicts["uniqueness"] == VIOLATED
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+FAULTS = {"stall": {}, "pause": {"pauses": 1, "slow_links": 0}}
 
 
-@pytest.mark.parametrize("seed", range(4))
-def test_a_bound_in_a_prompt_rule_gets_no_proof_whichever_values_mark_the_phases(seed: int) -> None:
-    values = Random(seed).sample(range(7), 3)
-    source = case("prompt_phases").source.replace("epoch[i] > 2", "epoch[i] == 3")
-    source = re.sub(r"(epoch\[i\] ==? |initial=)(\d)", lambda found: f"{found[1]}{values[int(found[2]) - 1]}", source)
-    question = Question(source).about("uniqueness")
-    wide = Question(source.replace("spread=2)", "spread=24)")).about("uniqueness")
-    assert answer(wide).verdicts["uniqueness"] == VIOLATED
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+@pytest.mark.parametrize("seed", some(range(4), 1))
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_count_that_begins_after_some_races_is_reached(fault: str, seed: int) -> None:
+    random = Random(f"{fault} {seed}")
+    misses = random.randint(9, 12)
+    question = Question(STANDBY.format(races=random.randint(2, 5), misses=misses)).given(**FAULTS[fault])
+    assert_verdict(question.about("uniqueness").widened(factor_for(300, 100 * misses)), VIOLATED)
 
 
-@pytest.mark.parametrize("age", [7, 23, 90])
-def test_an_answer_that_matters_only_at_some_age_gets_no_proof(age: int) -> None:
-    source = re.sub(r"spread=\d+", f"spread={age + 5}", case("stale_ack").source.replace(">= 10", f">= {age}"))
-    question = Question(source).about("uniqueness")
-    assert answer(question.given(longest_stall=100 * (age + 2))).verdicts["uniqueness"] == VIOLATED
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+@pytest.mark.parametrize("age", [7, middle(23), large(40)])
+def test_an_answer_that_matters_only_at_some_age_is_reached(age: int) -> None:
+    question = case("stale_ack").edited(">= 10", f">= {age}").edited("spread=30", "spread=3").about("uniqueness")
+    assert_verdict(question.widened(factor_for(200, 100 * age)), VIOLATED)
 
 
 SENT_BY_A_PROMPT_RULE = """\
@@ -88,22 +79,13 @@ SENT_BY_A_PROMPT_RULE = """\
 """
 
 
-@pytest.mark.parametrize("faults", [{}, {"pauses": 1, "slow_links": 0}], ids=["stall", "pause"])
-@pytest.mark.parametrize("sending", ["        self.seq += 1\n", SENT_BY_A_PROMPT_RULE], ids=["timeout", "rule"])
-@pytest.mark.parametrize("spread", [2, 6])
-def test_a_bound_that_ends_the_heartbeats_during_a_fault_gets_no_proof(faults, sending, spread) -> None:
-    source = case("narrow_stale_ack").source.replace("        self.seq += 1\n", sending)
-    source = source.replace("receive, ", "receive, rule, ")
-    wide = Question(source.replace("spread=6", "spread=20")).given(**faults, longest_stall=1200)
-    assert answer(wide.about("uniqueness")).verdicts["uniqueness"] == VIOLATED
-    question = Question(source.replace("spread=6", f"spread={spread}")).given(**faults).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
-
-
-@pytest.mark.parametrize("nodes", [2, 12])
-def test_idle_nodes_do_not_hide_a_count(nodes: int) -> None:
-    source = STANDBY.format(races=3, misses=12).replace("self.leads[i]", "self.leads")
-    source = source.replace("Map(N, bool, initial=[True, False])", "Var(bool)")
-    source = source.replace("return self.leads", "return i == 0 or (i == 1 and self.leads)")
-    question = Question(source).given(n=nodes).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+@pytest.mark.parametrize(("fault", "sender", "spread"), some([*product(FAULTS, ["timeout", "rule"], [2, 6])], 3))
+def test_a_bound_that_ends_the_heartbeats_in_a_fault_grows_with_it(fault: str, sender: str, spread: int) -> None:
+    age = 7
+    question = case("narrow_stale_ack").edited(">= 10", f">= {age}").edited("spread=6", f"spread={spread}")
+    if sender == "rule":
+        question = question.edited("        self.seq += 1\n", SENT_BY_A_PROMPT_RULE).edited(
+            "receive, ", "receive, rule, "
+        )
+    factor = max(factor_for(spread, age), factor_for(200, 100 * age))
+    assert_verdict(question.given(**FAULTS[fault]).about("uniqueness").widened(factor), VIOLATED)

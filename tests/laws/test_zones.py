@@ -6,10 +6,11 @@ from random import Random
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
-from tests.laws.question import HOLDS, VIOLATED, Figure, Question, answer
-from tests.laws.relations import assert_same_verdicts, require
-from tests.laws.subjects import TIMED, chosen, subject
-from tests.laws.test_cases import VERDICTS, case
+from tests.laws.question import BOUNDED, VIOLATED, Figure, Question, answer
+from tests.laws.relations import assert_same_verdicts, assert_verdict, require
+from tests.laws.subjects import TIMED, case, chosen, subject
+from tests.laws.test_cases import DOES_NOT_HOLD, VERDICTS
+from tests.laws.widening import factor_for
 from tests.random_cases import cases, some
 
 pytestmark = pytest.mark.soundness
@@ -27,9 +28,11 @@ def test_zones_give_the_same_answer(name: str) -> None:
 
 
 @pytest.mark.parametrize(("name", "parameters", "asked", "right"), some(VERDICTS, 4))
-def test_zones_give_the_right_verdict(name: str, parameters: dict[str, int], asked: str, right: set[str]) -> None:
+def test_zones_give_the_right_verdict(
+    name: str, parameters: dict[str, int], asked: str, right: tuple[str, ...]
+) -> None:
     question = replace(case(name).given(**parameters).about(asked), by_zones=True)
-    require(answer(question).verdicts[asked] in right, f"{asked} is wrong", question)
+    assert_verdict(question, *right)
 
 
 def test_renamings_make_up_no_endless_ties(monkeypatch) -> None:
@@ -81,12 +84,12 @@ class M(Election):
 def test_a_request_number_counts_if_anything_reads_its_size(number: str) -> None:
     source = CALLS.format(echo="m.id" if number == "m.other" else 0, splits=f"{number} > 6")
     question = Question(source).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] != HOLDS, "uniqueness holds", question)
+    assert_verdict(question.widened(factor_for(200, 7 * 100)), VIOLATED)
 
 
-def test_a_mere_request_number_leaves_no_doubt_about_the_stall() -> None:
+def test_a_mere_request_number_does_no_harm_in_a_longer_stall() -> None:
     question = Question(CALLS.format(echo=0, splits=False)).about("uniqueness")
-    require(answer(question).verdicts["uniqueness"] == HOLDS, "no proof", question)
+    assert_verdict(question.widened(4), BOUNDED)
 
 
 @pytest.mark.parametrize("seed", range(cases(16)))
@@ -95,7 +98,7 @@ def test_a_race_that_can_be_lost_forever_gets_no_proof_with_any_tick_or_spread(s
     longest, resolution = random.choice([(600, 0), (600, 50), (610, 0), (610, 10), (601, 0)])
     source = case("restarted_catch_up").source.replace("610", str(longest))
     question = Question(source).given(s=random.choice([2, 3, 8]), resolution=resolution).about("recovery")
-    require(answer(question).verdicts["recovery"] != HOLDS, "recovery holds", question)
+    assert_verdict(question, *DOES_NOT_HOLD)
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
@@ -103,4 +106,4 @@ def test_a_race_that_can_be_lost_forever_gets_no_proof_with_any_tick_or_spread(s
 def test_rounds_that_fail_after_a_stall_or_a_short_reign_get_no_proof(name: str, seed: int) -> None:
     source = case(name).source.replace("600", "610" if seed % 2 else "600")
     question = Question(source).given(s=2 + seed // 2).about("recovery")
-    require(answer(question).verdicts["recovery"] != HOLDS, "recovery holds", question)
+    assert_verdict(question, *DOES_NOT_HOLD)

@@ -1,8 +1,9 @@
 """Rewritings of the timers and bounds of any model."""
 
 import ast
+from collections.abc import Callable
 
-from tests.laws.draft import Draft, calls, expression, is_call, rewriting
+from tests.laws.draft import Draft, calls, is_call, rewriting
 
 TIMES = ("latency", "drift", "leader_within", "longest_stall", "resolution")
 """The parameters whose unit is that of the durations."""
@@ -37,20 +38,25 @@ def in_smaller_unit(draft: Draft, factor: float) -> None:
 
 
 @rewriting
-def with_higher_bounds(draft: Draft, more: int) -> None:
-    """Raise each spread, and each limit of a ``within`` that is a literal or a parameter."""
-    for word in (word for call in calls(draft.model, "Counter") for word in call.keywords):
-        if word.arg == "spread":
-            word.value = expression(f"{ast.unparse(word.value)} + {more}")
+def with_bounds(draft: Draft, new_limit: Callable[[int], int]) -> None:
+    """Replace each spread, and each limit of a ``within`` that is a literal or a parameter.
 
-    limits = set()
+    ``new_limit`` maps one limit to the next. That of ``x < 3`` is 3, and that of ``x <= 3`` is 4.
+    """
+    limits = [
+        (word.value, 0) for call in calls(draft.model, "Counter") for word in call.keywords if word.arg == "spread"
+    ]
     for call in calls(draft.model, "within"):
         match call.args[0]:
-            case ast.Compare(ops=[ast.Lt() | ast.LtE()], comparators=[ast.Constant() as literal]):
-                literal.value += more
-            case ast.Compare(ops=[ast.Lt() | ast.LtE()], comparators=[ast.Attribute(attr=name)]):
-                limits.add(name)
+            case ast.Compare(ops=[ast.Lt() | ast.LtE() as order], comparators=[limit]):
+                limits.append((limit, int(isinstance(order, ast.LtE))))
 
-    for name, line in draft.declarations.items():
-        if name in limits and is_call(line.value, "Param"):
-            draft.parameters[name] = draft.parameters.get(name, line.value.args[0].value) + more
+    parameters = {}
+    for limit, excess in limits:
+        match limit:
+            case ast.Constant():
+                limit.value = new_limit(limit.value + excess) - excess
+            case ast.Attribute(attr=name) | ast.Name(id=name) if name in draft.declarations:
+                if is_call(declared := draft.declarations[name].value, "Param"):
+                    parameters[name] = new_limit(draft.parameters.get(name, declared.args[0].value) + excess) - excess
+    draft.parameters |= parameters
