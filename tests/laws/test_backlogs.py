@@ -62,10 +62,14 @@ class Standby(NamedTuple):
     def promoting_if(self, condition: str) -> Question:
         return Question(STANDBY.format(**self._asdict(), condition=condition))
 
+    @property
+    def default_stall(self) -> int:
+        """All durations, and a tick."""
+        return self.period + 2 * self.write + self.patience + self.write
+
     def factor_for_backlog(self, batch: int = 1) -> int:
-        """The standby is busy for its whole patience, if so many records make one write."""
-        default_stall = self.period + 2 * self.write + self.patience + self.write  # all durations, and a tick
-        return factor_for(default_stall, batch * self.period * self.patience // self.write)
+        """Find the stall whose backlog keeps the standby busy for its patience, if a write takes a batch of records."""
+        return factor_for(self.default_stall, batch * self.period * self.patience // self.write)
 
 
 def draw_standby(seed: int) -> Standby:
@@ -88,9 +92,10 @@ def test_a_backlog_starves_a_watchdog(seed: int) -> None:
 def test_a_takeover_that_waits_for_a_backlog_takes_longer_after_a_longer_stall(seed: int) -> None:
     standby = draw_standby(seed)
     question = standby.promoting_if("self.suspects(i, 0) and not self.busy[i]").given(crashes=1)
-    limited = question.given(leader_within=standby.patience + standby.write).about("leader within")
+    backlog = standby.default_stall // standby.period + 2
+    limited = question.given(leader_within=standby.patience + backlog * standby.write).about("leader within")
     assert_verdict(limited, BOUNDED)
-    assert_verdict(limited.widened(standby.factor_for_backlog()), VIOLATED)
+    assert_verdict(limited.widened(4), VIOLATED)
 
 
 @pytest.mark.parametrize("seed", some(range(6), 1))

@@ -42,7 +42,7 @@ def _ends(duration: Duration) -> tuple[int, ...]:
 @pytest.mark.parametrize("bound", ["spread", "last_beat", "link_bound"])
 @pytest.mark.parametrize("name", chosen(STANDBYS, "Standby-19 Standby-21"))
 def test_numbered_or_bounded_heartbeats_hide_no_violation(name: str, bound: str) -> None:
-    """The bound may end the heartbeats before a violation. The ◐ then names it, and room for the whole wait lifts it."""
+    """The bound may end the heartbeats before a violation. The ◐ then names it, and wider limits find it."""
     standby = member(name)
     bounded = replace(standby, **{bound: 2}).question
     hidden = answer(standby.question).having(VIOLATED) & answer(bounded).having(HOLDS)

@@ -37,7 +37,6 @@ VERDICTS = [
     ("short_overlap", {"lease": 8810}, "uniqueness", (PROVED,)),
     ("spent_terms", {}, "recovery", DOES_NOT_HOLD),
     ("spent_terms", {}, "no dead end", DOES_NOT_HOLD),
-    ("spent_terms", {"leader_within": 5000}, "leader within", DOES_NOT_HOLD),
     ("tie_stuck", {"leader_within": 20}, "leader within", (VIOLATED,)),
     ("two_networks", {}, "uniqueness", (VIOLATED,)),
     ("two_networks", {"slow_links": 0}, "uniqueness", (PROVED,)),
@@ -45,7 +44,7 @@ VERDICTS = [
     ("untimed_lock_delay", {"leader_within": 500}, "leader within", DOES_NOT_HOLD),
     ("vain_retries", {}, "returns", DOES_NOT_HOLD),
     ("vain_successor", {}, "no dead end", DOES_NOT_HOLD),
-    ("view_change", {"n": 3, "crashes": 1}, "uniqueness", (BOUNDED,)),
+    middle("view_change", {"n": 3, "crashes": 1}, "uniqueness", (BOUNDED,)),
 ]
 """What a check answers within its first limits."""
 
@@ -94,6 +93,7 @@ BEYOND_LIMITS = [
     large("prompt_phases", {}, "uniqueness", 2, 20),
     # The limit of a within, and the number that the bug needs.
     ("counted_timer", PARTITION, "uniqueness", 3, 30),
+    ("spent_terms", {"leader_within": 500}, "leader within", 3, 10),
     ("wrapping_epochs", {}, "uniqueness", 4, 256),
     middle("timer_stamps", PARTITION, "uniqueness", 3, 30),
     large("timer_no_reset", PARTITION, "uniqueness", 3, 30),

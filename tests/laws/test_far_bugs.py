@@ -75,8 +75,8 @@ class M(Program):
     limit = Param(2)
 
     def main(self):
-        start = int(time.time())
-        while self.me and {progress} < self.limit:
+        {start}
+        while {is_waiting}:
             {step}
             time.sleep(1)
         self.leader = self.me
@@ -96,8 +96,8 @@ SOURCES = {
     "missed heartbeats": case("missed_beats").source,
     "term of an actor": REFUSED.format(stamp=0) + BOUND,
     "clock of an actor": REFUSED.format(stamp="self.now()"),
-    "term of a program": WAITING.format(progress="self.term", step="self.term += 1") + BOUND,
-    "clock of a program": WAITING.format(progress="int(time.time()) - start", step=""),
+    "term of a program": WAITING.format(is_waiting="self.term < self.limit", start="", step="self.term += 1") + BOUND,
+    "clock of a program": WAITING.format(is_waiting="self.me and int(time.time()) - start < self.limit", start="start = int(time.time())", step=""),
 }
 """Two nodes lead once a number has reached the parameter ``limit``."""
 
@@ -111,8 +111,8 @@ SOURCES = {
         ("missed heartbeats", CutoffKind.STALL),
         ("term of an actor", CutoffKind.WITHIN),
         ("clock of an actor", CutoffKind.LAST_TICK),
-        middle("term of a program", CutoffKind.WITHIN),
-        ("clock of a program", CutoffKind.LAST_TICK),
+        ("term of a program", CutoffKind.WITHIN),
+        middle("clock of a program", CutoffKind.LAST_TICK),
     ],
 )
 def test_a_far_bug_gets_no_proof(name: str, kind: CutoffKind) -> None:

@@ -27,7 +27,7 @@ def test_a_bug_is_found_by_the_first_stage_that_reaches_it(name: str, limit: int
 
 
 def test_a_bug_beyond_the_last_stage_leaves_the_scope_of_that_stage() -> None:
-    question = subject("cases/wrapping_epochs,size=257").about("uniqueness").with_time_to_widen()
+    question = subject("cases/wrapping_epochs,size=60000").about("uniqueness").with_time_to_widen()
     assert_verdict(question, BOUNDED)
     (cutoff,) = answer(question).cutoffs["uniqueness"]
     require(str(4 * FACTORS[-1]) in cutoff.text.split(), "the scope is another", question)
