@@ -49,7 +49,11 @@ def assert_same_answer(first: Question, second: Question) -> None:
 
 def assert_no_violation_is_lost(first: Question, second: Question, may_be_vacuous: Collection[str] = ()) -> None:
     """Only a violation that was sampled beyond the horizon may become a ◐, which must then name that horizon."""
-    lost = answer(first).having(VIOLATED) & answer(second).having(HOLDS)
+    violated = answer(first).having(VIOLATED)
+    if not violated:
+        return
+
+    lost = violated & answer(second).having(HOLDS)
     lost -= answer(second).vacuous.intersection(may_be_vacuous)
     lost -= answer(first).beyond & answer(second).bounded_by(HORIZON_KINDS)
     require(not lost, f"✗ becomes holds: {sorted(lost)}", first, second)

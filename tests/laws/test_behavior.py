@@ -44,8 +44,12 @@ def _ends(duration: Duration) -> tuple[int, ...]:
 def test_numbered_or_bounded_heartbeats_hide_no_violation(name: str, bound: str) -> None:
     """The bound may end the heartbeats before a violation. The ◐ then names it, and wider limits find it."""
     standby = member(name)
-    bounded = replace(standby, **{bound: 2}).question
-    hidden = answer(standby.question).having(VIOLATED) & answer(bounded).having(HOLDS)
+    violated = answer(standby.question).having(VIOLATED)
+    if not violated:
+        return
+
+    bounded = replace(standby, **{bound: 2}).question.about(*sorted(violated))
+    hidden = violated & answer(bounded).having(HOLDS)
     require(hidden <= answer(bounded).bounded_by(HORIZON_KINDS), "a verdict omits the bound", standby.question, bounded)
     if hidden:
         heartbeats = max(_ends(standby.wait)) // min(_ends(standby.period)) + 2

@@ -32,7 +32,7 @@ VERDICTS = [
     ("numbered_beats", {}, "uniqueness", (PROVED,)),
     ("own_resume", {"slow_links": 0}, "never gives up", (VIOLATED,)),
     ("ranged_lock_delay", {"leader_within": 500}, "leader within", DOES_NOT_HOLD),
-    ("sentinel_turns", {"n": 3, "crashes": 1, "slow_links": 0}, "recovery", (HOLDS,)),
+    middle("sentinel_turns", {"n": 3, "crashes": 1, "slow_links": 0}, "recovery", (HOLDS,)),
     ("short_overlap", {}, "uniqueness", (VIOLATED,)),
     ("short_overlap", {"lease": 8810}, "uniqueness", (PROVED,)),
     ("spent_terms", {}, "recovery", DOES_NOT_HOLD),

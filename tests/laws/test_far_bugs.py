@@ -97,7 +97,9 @@ SOURCES = {
     "term of an actor": REFUSED.format(stamp=0) + BOUND,
     "clock of an actor": REFUSED.format(stamp="self.now()"),
     "term of a program": WAITING.format(is_waiting="self.term < self.limit", start="", step="self.term += 1") + BOUND,
-    "clock of a program": WAITING.format(is_waiting="self.me and int(time.time()) - start < self.limit", start="start = int(time.time())", step=""),
+    "clock of a program": WAITING.format(
+        is_waiting="self.me and int(time.time()) - start < self.limit", start="start = int(time.time())", step=""
+    ),
 }
 """Two nodes lead once a number has reached the parameter ``limit``."""
 

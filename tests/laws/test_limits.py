@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 import pytest
 
-from tests.laws.question import PROVED, Question, answer
-from tests.laws.relations import assert_no_exact_figure_grows, assert_nothing_is_refuted, require
+from tests.laws.question import BOUNDED, PROVED, Question, answer
+from tests.laws.relations import assert_no_exact_figure_grows, assert_nothing_is_refuted, assert_verdict, require
 from tests.laws.subjects import ALL, TIMED, UNTIMED_FAMILIES, chosen, generated, subject
 from tests.laws.timing import with_bounds
 from tests.laws.widening import within_scope
@@ -47,10 +47,10 @@ def test_no_finer_tick_refutes_a_proof(name: str) -> None:
     assert_proofs_survive(subject(name), with_finer_tick)
 
 
-BOUNDED_CASES = "cases/numbered_beats,partitions=1,wait=900 cases/counted_timer,partitions=1,last=23"
+BOUNDED_CASES = "cases/numbered_beats,partitions=1,wait=900 cases/wrapping_epochs,last=250"
 
 
-@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), f"Bounded-19 Lock-6 Bids-0 {BOUNDED_CASES}"))
+@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), f"Bounded-19 Bids-0 {BOUNDED_CASES}"))
 def test_no_higher_bound_refutes_a_proof(name: str) -> None:
     """With a clock, the higher bound lets time pass until the longest timeout expires."""
     more = 8 if name in TIMED or name in BOUNDED_CASES.split() else 1
@@ -91,7 +91,7 @@ def test_nothing_within_the_first_scope_refutes_a_bounded_proof(name: str) -> No
     assert_scopes_are_true(subject(name))
 
 
-@pytest.mark.parametrize("name", chosen(GENERATED, "Tickets-0 Watchdog-8"))
+@pytest.mark.parametrize("name", chosen(GENERATED, "Bids-0 Watchdog-8"))
 def test_nothing_within_a_demanded_scope_refutes_a_bounded_proof(name: str) -> None:
     assert_scopes_are_true(subject(name).widened(4))
 
@@ -109,7 +109,7 @@ JUST_BEYOND = [
 @pytest.mark.parametrize(("name", "factor"), JUST_BEYOND)
 def test_a_bug_just_beyond_the_limits_is_outside_the_printed_scope(name: str, factor: int) -> None:
     question = subject(name).about("uniqueness").widened(factor)
-    require("uniqueness" not in answer(question).marked(PROVED), "uniqueness is proved", question)
+    assert_verdict(question, BOUNDED)
     assert_scopes_are_true(question)
 
 

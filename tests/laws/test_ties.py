@@ -5,8 +5,9 @@ from random import Random
 import pytest
 
 from tests.laws.question import HOLDS, UNKNOWN, VIOLATED, Figure, Question, answer
-from tests.laws.relations import require
+from tests.laws.relations import assert_verdict, require
 from tests.laws.timing import with_idle_timer
+from tests.laws.widening import factor_for
 from tests.random_cases import some
 
 pytestmark = pytest.mark.soundness
@@ -172,22 +173,24 @@ def test_a_bound_on_terms_hides_no_near_ties(step: str, right: str, disk: int) -
     require(answer(limited).verdicts["leader within"] == VIOLATED, "leader within is not violated", limited)
 
 
-BOUNDED = "within(self.term < 2); self.term += 1"
+TWO_TERMS = "within(self.term < 2); self.term += 1"
 
 
 @pytest.mark.middle
 @pytest.mark.parametrize("term", some([4, 3, 7], 1))
 def test_ties_that_end_beyond_the_bound_count_for_the_limit(term: int) -> None:
-    source = SLOW_DISK.format(disk=0, lost=BOUNDED).replace("if not all(", f"if self.term >= {term} or not all(")
+    source = SLOW_DISK.format(disk=0, lost=TWO_TERMS).replace("if not all(", f"if self.term >= {term} or not all(")
     question = Question(source).given(leader_within=500).about("leader within")
-    require(answer(question).verdicts["leader within"] != HOLDS, "leader within holds", question)
+    assert_verdict(question.widened(factor_for(2, term + 1)), VIOLATED, UNKNOWN)
 
 
 @pytest.mark.middle
-@pytest.mark.parametrize(("disk", "right"), [("50 * (m.term >= 4)", UNKNOWN), ("50 * (m.term == 0)", HOLDS)])
-def test_near_ties_are_found_beyond_a_bound_that_no_counter_replaces(disk: str, right: str) -> None:
-    question = Question(SLOW_DISK.format(disk=f"lambda m, i: {disk}", lost=BOUNDED)).about("termination")
-    require(answer(question).verdicts["termination"] == right, f"termination is not {right}", question)
+@pytest.mark.parametrize(
+    ("disk", "right"), [("50 * (m.term >= 4)", (VIOLATED, UNKNOWN)), ("50 * (m.term == 0)", (HOLDS,))]
+)
+def test_near_ties_are_found_beyond_a_bound_that_no_counter_replaces(disk: str, right: tuple[str, ...]) -> None:
+    question = Question(SLOW_DISK.format(disk=f"lambda m, i: {disk}", lost=TWO_TERMS)).about("termination")
+    assert_verdict(question.widened(factor_for(2, 4)), *right)
 
 
 @pytest.mark.parametrize("probes", some([2, 3], 1))

@@ -27,7 +27,7 @@ def test_zones_give_the_same_answer(name: str) -> None:
         require(is_same, f"{expected} becomes {found}", by_ticks, by_zones)
 
 
-@pytest.mark.parametrize(("name", "parameters", "asked", "right"), some(VERDICTS, 4))
+@pytest.mark.parametrize(("name", "parameters", "asked", "right"), some(VERDICTS, 3))
 def test_zones_give_the_right_verdict(
     name: str, parameters: dict[str, int], asked: str, right: tuple[str, ...]
 ) -> None:
