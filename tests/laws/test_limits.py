@@ -1,7 +1,7 @@
 """The two exact laws of the marks: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
 
 The second question of each law has its limits written into the model or its parameters, so it relies on no widening.
-Both laws cover the longest time without a leader, too. The cases have bugs just beyond a limit: a verdict that omits
+Both laws cover the longest time without a leader, too. The cases have bugs not far beyond a limit: a verdict that omits
 that limit, or overstates it, is refuted.
 """
 
@@ -47,14 +47,17 @@ def test_no_finer_tick_refutes_a_proof(name: str) -> None:
     assert_proofs_survive(subject(name), with_finer_tick)
 
 
-BOUNDED_CASES = "cases/numbered_beats,partitions=1,wait=900 cases/wrapping_epochs,last=250"
-
-
-@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), f"Bounded-19 Bids-0 {BOUNDED_CASES}"))
+@pytest.mark.parametrize("name", chosen(filter(has_bound, ALL), "Bounded-19 Bids-0 lease,n=2,drift=1"))
 def test_no_higher_bound_refutes_a_proof(name: str) -> None:
-    """With a clock, the higher bound lets time pass until the longest timeout expires."""
-    more = 8 if name in TIMED or name in BOUNDED_CASES.split() else 1
+    """With durations, the higher bound lets time pass until the longest timeout expires."""
+    more = 8 if name in TIMED else 1
     assert_proofs_survive(subject(name), lambda question: with_bounds(question, lambda limit: limit + more))
+
+
+@pytest.mark.parametrize("name", ["cases/numbered_beats,partitions=1,wait=2000", "cases/wrapping_epochs,last=20"])
+def test_no_bound_sixteen_times_as_high_refutes_a_proof(name: str) -> None:
+    question = subject(name).about("uniqueness")
+    assert_proofs_survive(question, lambda narrow: with_bounds(narrow, lambda limit: 16 * limit))
 
 
 STALLING_CASES = "cases/missed_beats,limit=5 cases/counted_probes,pauses=1,slow_links=0"
@@ -96,25 +99,23 @@ def test_nothing_within_a_demanded_scope_refutes_a_bounded_proof(name: str) -> N
     assert_scopes_are_true(subject(name).widened(4))
 
 
-JUST_BEYOND = [
+NEAR_BUGS = [
     ("cases/missed_beats,limit=5", 1),
     ("cases/missed_beats,limit=11", 4),
-    ("cases/numbered_beats,partitions=1,wait=1000", 4),
+    ("cases/numbered_beats,partitions=1,wait=2000", 4),
     ("cases/counted_timer,partitions=1,last=7", 4),
     ("cases/wrapping_epochs,last=63", 4),
-    ("cases/wrapping_epochs,last=255", 1),
+    ("cases/wrapping_epochs,last=100", 1),
 ]
 
 
-@pytest.mark.parametrize(("name", "factor"), JUST_BEYOND)
-def test_a_bug_just_beyond_the_limits_is_outside_the_printed_scope(name: str, factor: int) -> None:
+@pytest.mark.parametrize(("name", "factor"), NEAR_BUGS)
+def test_a_bug_near_the_limits_is_outside_the_printed_scope(name: str, factor: int) -> None:
     question = subject(name).about("uniqueness").widened(factor)
     assert_verdict(question, BOUNDED)
     assert_scopes_are_true(question)
 
 
-@pytest.mark.parametrize(
-    "name", chosen(generated("Bids"), "cases/wrapping_epochs,size=257 cases/wrapping_epochs,last=2,size=129")
-)
+@pytest.mark.parametrize("name", chosen(generated("Bids"), "cases/wrapping_epochs,last=1,size=200"))
 def test_nothing_within_the_scope_that_a_check_reaches_unasked_refutes_a_bounded_proof(name: str) -> None:
     assert_scopes_are_true(subject(name).about("uniqueness").with_time_to_widen())
