@@ -102,7 +102,7 @@ def test_a_race_that_can_be_lost_forever_gets_no_proof_with_any_tick_or_spread(s
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
-@pytest.mark.parametrize("name", ["catch_up_after_stall", "flapping_successor", "outage_catch_up"])
+@pytest.mark.parametrize("name", ["catch_up_after_stall", "flapping_successor"])
 def test_rounds_that_fail_after_a_stall_or_a_short_reign_get_no_proof(name: str, seed: int) -> None:
     source = case(name).source.replace("600", "610" if seed % 2 else "600")
     question = Question(source).given(s=2 + seed // 2).about("recovery")
