@@ -8,7 +8,7 @@ from tests.laws.question import HOLDS, MODEL_ERROR, UNKNOWN, VIOLATED, Question
 from tests.laws.relations import assert_verdict
 from tests.laws.subjects import case
 from tests.laws.widening import factor_for
-from tests.random_cases import some
+from tests.random_cases import large, middle, some
 
 pytestmark = pytest.mark.soundness
 
@@ -59,7 +59,7 @@ LAST_TERM = 3
 
 
 @pytest.mark.parametrize("seed", some(range(6), 1))
-@pytest.mark.parametrize("bound", BOUNDS)
+@pytest.mark.parametrize("bound", ["spread", "within", middle("range"), large("absolute"), large("two bounds")])
 def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: int) -> None:
     random = Random(f"{bound} {seed}")
     attempts = random.randint(6, 11) if seed < 3 else random.randint(13, 30)
@@ -180,7 +180,7 @@ WAITS = {
 
 
 @pytest.mark.parametrize("seed", some(range(3), 1))
-@pytest.mark.parametrize("wait", WAITS)
+@pytest.mark.parametrize("wait", ["timer", "timeout", large("both")])
 def test_the_last_attempt_counts_however_a_node_waits(wait: str, seed: int) -> None:
     attempts = Random(f"{wait} {seed}").randint(30, 45)
     question = Question(WITHOUT_DURATIONS.format(attempts=attempts, **WAITS[wait])).about("termination")

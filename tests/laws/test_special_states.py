@@ -52,7 +52,7 @@ FAULTS = {"stall": {}, "pause": {"pauses": 1, "slow_links": 0}}
 
 
 @pytest.mark.parametrize("seed", some(range(4), 1))
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", ["stall", large("pause")])
 def test_a_count_that_begins_after_some_races_is_reached(fault: str, seed: int) -> None:
     random = Random(f"{fault} {seed}")
     misses = random.randint(9, 12)
