@@ -174,7 +174,7 @@ def test_imports_point_one_way() -> None:
 
 
 PARTS_OF_CHECKING = (
-    "loading engine evidence decision lifted knowledge asking timing questions hints sizes verdicts dispatch "
+    "loading engine evidence decision questions cutoffs lifted knowledge asking timing hints sizes verdicts dispatch "
     "quantitative beyond saved further plan run_engine shrinking advice cross_check adapters verify_certificate"
 )
 

@@ -110,7 +110,7 @@ CROWDED = """
 
 @pytest.mark.soundness
 @pytest.mark.middle
-def test_no_answer_is_named_that_its_own_check_withholds():
-    assert not checked("self.slipped < 3", lambda n, slips: True, members=CROWDED).holds
+def test_a_weaker_answer_names_its_limits():
     verdict = checked("self.slipped < 3", lambda n, slips: n == 3, members=CROWDED).verdict("claim")
-    assert [answer.parameters for answer in verdict.weaker] == [{"n": 3, "slow_links": 0}]
+    (answer,) = verdict.weaker
+    assert answer.parameters == {"n": 3} and answer.qualifier.startswith("while net.count(0, 1) < 1, and for stalls")

@@ -7,6 +7,8 @@ part of the question, as ``crashes=1`` is. If an engine cannot tell whether a li
 from collections.abc import Iterator
 from dataclasses import replace
 
+from conclave.checking.decision import decide
+from conclave.checking.evidence import BoundedBy
 from conclave.checking.questions import has_default_stall, longest_stall
 from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.data.sizes import describe_sizes
@@ -26,8 +28,9 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 
 def with_cutoffs(found: Run) -> Run:
-    verdicts = (replace(v, bounded_by=cutoffs_of(found, v)) if v.is_proof else v for v in found.verdicts)
-    return replace(found, verdicts=tuple(verdicts))
+    """A proof with wider limits has its cutoffs from the check of the wider model."""
+    proofs = (verdict for verdict in found.verdicts if verdict.is_proof and verdict.widening == 1)
+    return decide(found, [BoundedBy(proof.property, cutoffs_of(found, proof)) for proof in proofs])
 
 
 def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:

@@ -17,6 +17,7 @@ from functools import reduce
 from conclave.checking.evidence import (
     Answer,
     Assumed,
+    BoundedBy,
     Carries,
     CutShort,
     Doubt,
@@ -70,9 +71,9 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             # A model error is reported even if nobody has asked for it.
             is_listed = any(verdict.property == found.property for verdict in result.verdicts)
             return result if is_listed else replace(result, verdicts=(found, *result.verdicts))
-        case Widened(proof, is_demanded) if not has_run(known := result.verdict(proof.property)):
+        case Widened(proof, factor, is_demanded) if not has_run(known := result.verdict(proof.property)):
             first = known if known.narrower is None else known.narrower
-            return result.with_proof(replace(proof, narrower=None if is_demanded else first))
+            return result.with_proof(replace(proof, widening=factor, narrower=None if is_demanded else first))
         case Ran(found):
             kept = (note for note in result.notes if not isinstance(note, NeverEnabledNote))
             notes = (*kept, *(note for note in found.notes if isinstance(note, NeverEnabledNote)))
@@ -101,6 +102,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, trace=trace, beyond=beyond).as_unknown(stop, keeps_trace=not is_about_errors)
         case Guarded(verdict.property, safeguards):
             return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
+        case BoundedBy(verdict.property, cutoffs):
+            return replace(verdict, bounded_by=cutoffs)
         case SkippedNearTies(names) if verdict.property in names:
             return replace(verdict, skips_near_ties=True)
         case Vacuous(verdict.property, reason) if verdict.is_proof:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from conclave.language.model import Model
 from conclave.semantics.results.assumptions import Assumption
 from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Run, Stop, Verdict
@@ -93,10 +94,16 @@ class Figure(NamedTuple):
     failover: "Failover"
 
 
+class BoundedBy(NamedTuple):
+    name: str
+    cutoffs: tuple[Cutoff, ...]
+
+
 class Widened(NamedTuple):
     """Replaces a verdict by a proof with wider limits. ``is_demanded``: they do not depend on the machine's speed."""
 
     proof: Verdict
+    factor: int
     is_demanded: bool = False
 
 
@@ -118,6 +125,7 @@ class CutShort(NamedTuple):
 
 Evidence = (
     Answer
+    | BoundedBy
     | Widened
     | Doubt
     | Guarded

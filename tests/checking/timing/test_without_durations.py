@@ -196,8 +196,8 @@ BOUNDS = ["within(self.net.count(0, 1) < 2)", "within(self.has_room())", "k = se
 
 @pytest.mark.middle
 @pytest.mark.parametrize("bound", BOUNDS)
-def test_a_bound_that_stops_time_gives_no_proof_unless_it_is_accepted(bound):
+def test_a_bound_that_stops_time_is_named_with_its_effect(bound):
     source = BOUNDED_LINK.format(bound=bound, patience=200)
-    assert "before the timer patience has run out" in explore(source).verdict("uniqueness").reason
-    line = explore(source, bounded=True).verdict("uniqueness").limit_qualifier
+    line = explore(source).verdict("uniqueness").limit_qualifier
+    assert line.startswith(" while ")
     assert "no message later than the bound on its link allows" in line and "prompt=True" in line

@@ -11,7 +11,7 @@ import pytest
 
 from conclave import check
 from conclave.checking.loading.find_model import find_model
-from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.base.errors.ConclaveWarning")
 
@@ -95,13 +95,15 @@ TRIES = [("Counter(spread=3)", "pass"), ("int", "within(self.tries[i] < 3)"), ("
 def test_a_horizon_does_not_break_a_trap(tries: tuple[str, str], name: str, tmp_path: Path) -> None:
     """If each node in turn tosses until it shows heads, none tosses while it alone shows heads."""
 
-    def outcome(wins: str, engine: str) -> Outcome:
+    def verdict(wins: str, engine: str) -> Verdict:
         body = COINS.format(kind=tries[0], bound=tries[1], wins=wins)
-        return checked(tmp_path, body, name, n=2, engine=engine).verdict(name).outcome
+        return checked(tmp_path, body, name, n=2, engine=engine).verdict(name)
 
-    assert outcome("heads", "explorer") is Outcome.HOLDS
+    assert verdict("heads", "explorer").outcome is Outcome.HOLDS
     for engine in ("explorer", "por"):
-        assert outcome("self.heads[i] and not self.heads[1 - i]", engine) is not Outcome.HOLDS, engine
+        trapped = verdict("self.heads[i] and not self.heads[1 - i]", engine)
+        assert trapped.sign != "✓", engine
+        assert trapped.outcome is not Outcome.HOLDS or "within" in tries[1], engine  # a spread does not end the trap
 
 
 BALLOTS = """
@@ -138,7 +140,7 @@ CHOICES = [
 def test_a_run_that_lacks_a_ballot_beyond_the_bound_refutes_nothing(kind: str, fits: str, tmp_path: Path) -> None:
     assert not checked(tmp_path, BALLOTS.format(kind=kind, fits=fits), "termination", n=2).violated
     faulty = BALLOTS.format(kind=kind, fits=f"self.round != 3 and {fits}")
-    assert not checked(tmp_path, faulty, "termination", n=2).holds
+    assert checked(tmp_path, faulty, "termination", n=2).verdict("termination").sign != "✓"
 
 
 WORK = """

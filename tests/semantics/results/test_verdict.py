@@ -19,12 +19,12 @@ STOP = Stop(Cause.TIME, "out of time", Safeguard.STARVATION)
 
 OF_THE_STOP = {"outcome", "cause", "reason", "safeguards", "was_violated"}
 OF_THE_QUESTION = {"property", "doc", "is_almost_sure"}
-OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds", "outrun"}
-OF_THE_WORK |= {"stall_test", "variety"}
+OF_THE_WORK = {"engine", "is_beside_explorer", "is_shortest", "scope", "extent", "depth", "seconds"}
+OF_THE_WORK |= {"skips_near_ties", "widening", "needs_wider_limits"}
 OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "is_leaderless", "certificate", "why", "false_parts", "overflow"}
-LOST |= {"assumptions", "failover", "is_proved_beyond"}
+LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower"}
 
 
 def full_verdict(outcome: Outcome) -> Verdict:

@@ -76,7 +76,8 @@ class _Widening:
             if found is None:
                 return
 
-            evidence = [*self._refutations(found, names), *self._wider_proofs(result, found, names)]
+            evidence = [*self._refutations(found, names, factor)]
+            evidence += self._wider_proofs(result, found, names, factor)
             if found.interrupted or request.deadline.remaining == 0:
                 evidence.append(CutShort(found.interrupted))
             yield from evidence
@@ -95,10 +96,10 @@ class _Widening:
             yield from (self._unmet(name, Stop(cause, problem)) for name in names)
             return
 
-        refutations = [*self._refutations(found, names)]
+        refutations = [*self._refutations(found, names, factor)]
         for name in names:
             stop = _why_no_proof(found, name)
-            yield Widened(found.verdict(name), is_demanded=True) if stop is None else self._unmet(name, stop)
+            yield Widened(found.verdict(name), factor, is_demanded=True) if stop is None else self._unmet(name, stop)
         yield from refutations
         if found.is_complete:
             yield Ran(found)
@@ -140,9 +141,7 @@ class _Widening:
             with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):
                 found = self._run_check(question, engine)
                 # The alarm of the time limit looks like an interrupt.
-                is_interrupted = found.interrupted and deadline.remaining != 0
-                verdicts = tuple(replace(verdict, widening=factor) for verdict in found.verdicts)
-                return replace(found, verdicts=verdicts, interrupted=is_interrupted)
+                return replace(found, interrupted=found.interrupted and deadline.remaining != 0)
         return None
 
     def _wider_subject(self, factor: int, deadline: Deadline) -> Iterable[Model]:
@@ -165,16 +164,16 @@ class _Widening:
                 wider = with_longer_stall(copy, extra_stall) if extra_stall else copy
                 yield with_room_for_widening(wider, model, factor)
 
-    def _wider_proofs(self, result: Run, found: Run, names: list[str]) -> Iterator[Evidence]:
+    def _wider_proofs(self, result: Run, found: Run, names: list[str], factor: int) -> Iterator[Evidence]:
         if result.costs or result.chances:  # these figures are about the first limits
             return
         proved = [name for name in names if _why_no_proof(found, name) is None]
         wider = [found.verdict(name) for name in proved if _covers(found.verdict(name), result.verdict(name))]
-        yield from map(Widened, wider)
+        yield from (Widened(proof, factor) for proof in wider)
         if wider and found.is_complete:
             yield Ran(found)
 
-    def _refutations(self, found: Run, names: list[str]) -> Iterator[Evidence]:
+    def _refutations(self, found: Run, names: list[str], factor: int) -> Iterator[Evidence]:
         """The sizes that a model declares were chosen for its own limits, so an overflow refutes nothing."""
         for verdict in found.verdicts:
             is_asked = verdict.property in names or verdict.outcome is Outcome.MODEL_ERROR
@@ -186,7 +185,7 @@ class _Widening:
                     yield CutShort(problem.cause is Cause.INTERRUPT)
                     return
                 if confirmed is not None:
-                    wider = replace(confirmed, is_shortest=False, widening=verdict.widening, needs_wider_limits=True)
+                    wider = replace(confirmed, is_shortest=False, widening=factor, needs_wider_limits=True)
                     yield Answer(wider, Carries.RUNS)
 
     def _confirmed(self, found: Run, verdict: Verdict) -> Verdict | None:

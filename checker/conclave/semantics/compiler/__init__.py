@@ -12,7 +12,6 @@ of one execution) and ``evaluator.py`` (what all parts share).
   them. Many modules implement one part of Python, such as ``lists.py``, ``sets.py`` or ``iteration.py``.
 - The environment: ``networks.py``, ``consumption.py``, ``timed_steps.py``, and ``normal_form.py`` for counters.
 - Mistakes: ``checks.py`` finds them before execution, ``set_order.py`` and ``truth_tests.py`` during it.
-- Bounds: ``thresholds.py`` finds the tests that a growing number does not get to, by ``reach.py``.
 - Large models: ``pruning.py`` skips disabled instances, ``chosen_elements.py`` arguments that are not in their bag,
   ``known_bits.py`` set elements that never occur, and ``initial_candidates.py`` rejected initial values.
   ``size_limits.py`` stops a compilation that would take too long, and ``survey.py`` looks for mistakes without one.

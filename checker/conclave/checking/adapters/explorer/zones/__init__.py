@@ -1,6 +1,6 @@
 """The explorer's verdicts from zones (``engines/zones/``). What they leave undecided goes to the ticks.
 
 Start with ``check.py``, which searches and decides the properties of states. ``temporal.py`` decides those of runs,
-with the tests of ``horizon.py``, and ``outages.py`` finds the time without a leader. ``progress.py`` shows the test for
-bounds that stop time how far the timers have come. ``checking/questions.py`` says when zones are used.
+with the tests of ``horizon.py``, and ``outages.py`` finds the time without a leader.
+``checking/questions.py`` says when zones are used.
 """
