@@ -6,13 +6,17 @@ import pytest
 
 from benchmarks import readme
 from benchmarks.process import Failed
-from conclave.base.version import VERSION
+from conclave.base.version import VERSION, version_key
 
 PAGE = readme.README.read_text(encoding="utf-8")
 
 
 def test_the_figures_are_of_this_version():
-    assert re.findall(r"Conclave (\d\S*)", PAGE) == [VERSION], "run python -m benchmarks.readme"
+    """Until a version is released, the page has the figures of the one before it, and says so."""
+    (measured,) = re.findall(r"Conclave (\d\S*)", PAGE)
+    major, minor, _ = version_key(VERSION)
+    expected = f"{major}.{minor - 1}.0" if ".dev" in VERSION else VERSION
+    assert measured == expected, "run python -m benchmarks.readme"
 
 
 def test_measuring_replaces_every_table_and_keeps_the_prose():

@@ -50,8 +50,8 @@ def verdict(source=PLAIN, **asked):
 @pytest.mark.soundness
 @pytest.mark.parametrize(
     ("parameters", "line"),
-    [({"wraps_at": 192}, "✗"), ({"wraps_at": 194}, "◐ up to epoch 192"), ({"ends_at": 100}, "✓")],
-    ids=["refuted", "widened", "proved"],
+    [({"wraps_at": 192}, "✗"), ({"wraps_at": 194}, "◐ up to epoch 192"), ({"ends_at": 100}, "◐ up to epoch 48")],
+    ids=["refuted", "widened", "not reached"],
 )
 def test_the_last_stage_has_64_times_the_bound(ample_time, parameters, line):
     found = verdict(**parameters)
@@ -79,7 +79,94 @@ def test_choices_that_end_with_the_bound_prove_nothing_beyond_it(ample_time):
     assert verdict(source).qualifier == " while epoch < 3"
     demanded = verdict(source, wider=4)
     assert demanded.outcome is Outcome.UNKNOWN
-    assert "the choices of advance do not grow" in demanded.reason
+    assert "a range may end with the bound" in demanded.reason
+
+
+@pytest.mark.soundness
+def test_a_range_that_ends_with_the_bound_proves_nothing_beyond_it(ample_time):
+    source = PLAIN.replace("self.epoch < self.ends_at", "any(new > self.epoch for new in range(4))")
+    source = source.replace("within(self.epoch < 3)", "within(self.epoch < 2)")
+    assert verdict(source, wraps_at=7).qualifier == " while epoch < 2"
+
+
+@pytest.mark.soundness
+def test_a_number_that_may_be_none_is_not_stopped_early():
+    source = """
+from conclave import *
+
+class Maybe(Model):
+    debt = Var(int, initial=-9)
+    epoch = Var(Optional(int))
+
+    @rule
+    def advance(self):
+        within((self.epoch or 0) < 3)
+        self.epoch = (self.epoch or 0) + 1
+
+    @invariant
+    def is_fresh(self):
+        return self.epoch != 48
+"""
+    assert verdict(source, wider=16).outcome is Outcome.VIOLATED
+
+
+BALLOTS = """
+from conclave import *
+
+class Ballots(Election):
+    n = Param(2)
+    Ballot = Range(4)
+    ballot = Var(Ballot)
+    round = Map(Election.Node, int)
+
+    @rule(i=Election.Node)
+    def count(self, i):
+        within(self.round[i] < 2)
+        self.round[i] = max(self.round.values()) + 1
+
+    @rule({choice}by=None)
+    def take(self{argument}):
+        {take}
+        within(ballot < 3)
+        self.ballot = ballot
+
+    @invariant
+    def is_fresh(self):
+        return self.ballot < 8
+"""
+CHOSEN = BALLOTS.format(choice="ballot=Ballot, ", argument=", ballot", take="when(ballot > self.ballot)")
+SCANNED = BALLOTS.format(choice="", argument="", take="ballot = max(b for b in range(4) if b - self.ballot < 2)")
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("source", [CHOSEN, SCANNED], ids=["chosen", "scanned"])
+def test_a_counter_lifts_no_bound_on_another_number(ample_time, source):
+    assert "ballot < 3" in verdict(source, properties="is fresh").qualifier
+
+
+@pytest.mark.middle
+def test_a_proof_for_every_n_keeps_the_bound_on_a_choice():
+    assert "ballot < 3" in verdict(CHOSEN, properties="is fresh", engine="every-n").qualifier
+
+
+GAPS = """
+from conclave import *
+
+class Gaps(Model):
+    Term = Counter(spread=2)
+    ahead = Var(Term)
+    behind = Var(Term)
+
+    @rule
+    def advance(self):
+        when(self.ahead - self.behind < 5)
+        self.ahead += 1
+"""
+
+
+def test_a_wider_spread_that_cuts_off_nothing_is_a_proof():
+    assert check(load_class(GAPS)).verdict("no model error").sign == "◐"
+    assert check(load_class(GAPS), wider=4).verdict("no model error").sign == "✓"
 
 
 def test_a_demanded_scope_covers_as_many_early_timeouts():

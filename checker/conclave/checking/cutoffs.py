@@ -29,8 +29,8 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 def with_cutoffs(found: Run) -> Run:
     """A proof with wider limits has its cutoffs from the check of the wider model."""
-    proofs = (verdict for verdict in found.verdicts if verdict.is_proof and verdict.widening == 1)
-    return decide(found, [BoundedBy(proof.property, cutoffs_of(found, proof)) for proof in proofs])
+    claims = (v for v in found.verdicts if (v.is_proof or v.lacks_witness) and v.widening == 1)
+    return decide(found, [BoundedBy(claim.property, cutoffs_of(found, claim)) for claim in claims])
 
 
 def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:

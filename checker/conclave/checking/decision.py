@@ -34,6 +34,7 @@ from conclave.checking.evidence import (
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
+from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -102,8 +103,10 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, trace=trace, beyond=beyond).as_unknown(stop, keeps_trace=not is_about_errors)
         case Guarded(verdict.property, safeguards):
             return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
-        case BoundedBy(verdict.property, cutoffs):
+        case BoundedBy(verdict.property, cutoffs) if verdict.is_proof:
             return replace(verdict, bounded_by=cutoffs)
+        case BoundedBy(verdict.property, cutoffs) if cutoffs:
+            return replace(verdict, reason=f"no run reaches such a state {describe_cutoffs(cutoffs)}")
         case SkippedNearTies(names) if verdict.property in names:
             return replace(verdict, skips_near_ties=True)
         case Vacuous(verdict.property, reason) if verdict.is_proof:

@@ -68,10 +68,10 @@ POLLS = """
 SETTINGS = {"alone": ("self.miss()", ""), "answers": ("self.calls.send(1, self.store, None)", POLLS)}
 
 
-def standby(count, setting, k, period):
+def standby(count, setting, k, period, members=""):
     kind, miss, is_over, reset = (part.format(k=k) for part in COUNTS[count])
     tick, more = SETTINGS[setting]
-    parts = {"kind": kind, "miss": miss, "is_over": is_over, "reset": reset, "tick": tick, "more": more}
+    parts = {"kind": kind, "miss": miss, "is_over": is_over, "reset": reset, "tick": tick, "more": more + members}
     return load_class(STANDBY.format(period=period, **parts))
 
 
@@ -88,6 +88,13 @@ def assert_replays(cls, result, **parameters):
 def test_the_default_stall_is_the_sum_of_the_timeouts_and_a_tick(parameters, limit):
     verdict = check(standby("up", "alone", 6, 100), properties="uniqueness", **parameters).verdict("uniqueness")
     assert (verdict.sign, verdict.qualifier) == ("◐", f" {limit}")
+
+
+def test_a_state_that_needs_a_longer_stall_is_unreachable_only_within_the_limit():
+    more = "\n    @reachable\n    def takes_over(self):\n        return self.leads[1]\n"
+    cls = standby("up", "alone", 6, 100, more)
+    assert check(cls, properties="takes over").verdict("takes over").reason.endswith(" for stalls up to 200")
+    assert check(cls, properties="takes over", wider=4).verdict("takes over").has_witness
 
 
 def test_a_stall_that_is_given_is_no_limit():

@@ -43,7 +43,6 @@ def _leaves(slot: str, typ: Type) -> list[tuple[str, Type]]:
         return [leaf for name, field in typ.fields for leaf in _leaves(slot_name(slot, name), field)]
     if isinstance(typ, MapType):
         return _leaves(slot, typ.element_type) * len(typ.keys)
-    if isinstance(typ, OptionalType):
-        leaves = _leaves(slot, typ.element_type)
-        return leaves if typ.is_scalar else [(slot, BoolType()), *leaves]
+    if isinstance(typ, OptionalType) and not typ.is_scalar:  # the leaf of a scalar one is an index, and not its number
+        return [(slot, BoolType()), *_leaves(slot, typ.element_type)]
     return [(slot, typ)] * typ.width

@@ -12,20 +12,25 @@ from conclave.checking.beyond.counting import copy_of
 from conclave.checking.beyond.stored_numbers import stored_numbers
 from conclave.checking.lifted.choices import chooses_numbers
 from conclave.checking.lifted.lifting import extensible_ranges, lift
-from conclave.checking.lifted.number_flow import bounded_slots, bounds_only_counters, largest_bound
+from conclave.checking.lifted.number_flow import (
+    bounded_slots,
+    bounds_only_counters,
+    bounds_only_increased,
+    largest_bound,
+)
 from conclave.language.data.lifted_bounds import (
     WIDENED,
     ceiling_name,
     ceilings_of,
+    ignores_bounds,
     is_counted,
-    is_lifted,
     is_widened,
     widening_of,
 )
 from conclave.language.data.sizes import INITIAL_SIZE, resized
 from conclave.language.model import Model
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Run, Verdict
 
 
 def widened_copies(found: Run, factor: int) -> Iterator[Model]:
@@ -35,11 +40,15 @@ def widened_copies(found: Run, factor: int) -> Iterator[Model]:
             yield resized(model, {WIDENED: factor * widening_of(model)})
 
 
-def rules_with_narrow_choices(copy: Model) -> list[str]:
-    """Return the rules that choose numbers, if a copy ignores ``within``. Their ranges may end where that bound did."""
-    if is_counted(copy) or not (is_lifted(copy) or ceilings_of(copy)):  # no rule chooses the value of a counter
-        return []
-    return [*dict.fromkeys(rule.method for rule in copy.rules if chooses_numbers(copy, rule))]
+def may_end_early(copy: Model, proof: Verdict) -> bool:
+    """Return whether the numbers of a copy may still end where its ``within`` did, as with ``range(LAST + 1)``.
+
+    Nothing would be cut off then. So each bounded number needs a spread or a ceiling, and runs must reach the latter.
+    """
+    if not ignores_bounds(copy) and not ceilings_of(copy):
+        return False
+    has_room = is_counted(copy) or any(limit.kind is LimitKind.WITHIN for limit in proof.limits)
+    return not has_room or not bounds_only_increased(copy) or any(chooses_numbers(copy, rule) for rule in copy.rules)
 
 
 def _with_movable_bounds(found: Run) -> Iterator[Model]:

@@ -32,7 +32,6 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.trace_text import join_with_and
 
 _STATES_PER_SECOND = 40_000
 """After a first search with more states for each second of the budget, four times the limits rarely end in time."""
@@ -63,7 +62,7 @@ class _Widening:
             return
 
         budget = budget_for_widening(request)
-        names = [verdict.property for verdict in result.verdicts if _has_narrow_limits(verdict)]
+        names = [verdict.property for verdict in result.verdicts if self._is_open(verdict)]
         stage_seconds = 0.0
         for factor in FACTORS:
             remaining = budget.remaining
@@ -82,11 +81,11 @@ class _Widening:
                 evidence.append(CutShort(found.interrupted))
             yield from evidence
             result = decide(result, evidence)
-            names = [] if result.interrupted else [name for name in names if _has_narrow_limits(found.verdict(name))]
+            names = [] if result.interrupted else [name for name in names if self._is_open(found.verdict(name))]
 
     def as_demanded(self) -> Iterator[Evidence]:
         factor = self._request.wider
-        names = [v.property for v in self._first.verdicts if _has_narrow_limits(v) or _is_open_at_horizon(v)]
+        names = [v.property for v in self._first.verdicts if self._is_open(v) or _is_open_at_horizon(v)]
         if not names:
             return
         found = None if self._first.interrupted else self._stage(factor, names, self._request.deadline)
@@ -97,7 +96,7 @@ class _Widening:
             return
 
         refutations = [*self._refutations(found, names, factor)]
-        for name in names:
+        for name in (name for name in names if not self._first.verdict(name).lacks_witness):
             stop = _why_no_proof(found, name)
             yield Widened(found.verdict(name), factor, is_demanded=True) if stop is None else self._unmet(name, stop)
         yield from refutations
@@ -105,6 +104,13 @@ class _Widening:
             yield Ran(found)
         if found.interrupted or found.lacked_resources:
             yield CutShort(found.interrupted)
+
+    def _is_open(self, verdict: Verdict) -> bool:
+        """Early timeouts have a question of their own, which can prove any number."""
+        if verdict.lacks_witness:
+            return has_default_stall(self._first.model)
+        is_narrow = any(one.kind in HORIZON_KINDS or one.kind is CutoffKind.STALL for one in verdict.bounded_by)
+        return is_narrow and verdict.extent.method is not Method.EVERY_N
 
     def _unmet(self, name: str, stop: Stop) -> Doubt:
         known = self._first.verdict(name).bounded_by
@@ -206,12 +212,6 @@ class _Widening:
         return replace(verdict, beyond=verdict.beyond or describe_bounds(limits))
 
 
-def _has_narrow_limits(verdict: Verdict) -> bool:
-    """Early timeouts have a question of their own, which can prove any number."""
-    is_narrow = any(cutoff.kind in HORIZON_KINDS or cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by)
-    return is_narrow and verdict.extent.method is not Method.EVERY_N
-
-
 def _is_open_at_horizon(verdict: Verdict) -> bool:
     return verdict.cause is Cause.HORIZON and bool(verdict.horizon)
 
@@ -227,10 +227,10 @@ def _why_no_proof(found: Run, name: str) -> Stop | None:
     if not verdict.is_proof:
         return Stop(Cause.HORIZON, "it fails in a run that may rely on the number of a bound; widen that in the model")
     if is_widened(found.model):
-        from conclave.checking.beyond.widening import rules_with_narrow_choices
+        from conclave.checking.beyond.widening import may_end_early
 
-        if rules := rules_with_narrow_choices(found.model):
-            return Stop(Cause.HORIZON, f"the choices of {join_with_and(rules)} do not grow; raise the bound yourself")
+        if may_end_early(found.model, verdict):
+            return Stop(Cause.HORIZON, "a range may end with the bound; raise the bound in the model, or remove it")
     return None
 
 

@@ -85,6 +85,12 @@ def bounds_only_counters(model: Model, ranges: Iterable[str]) -> bool:
     return not any(flow.is_plain for flow in flows if flow.is_bounded and flow.is_increased)
 
 
+def bounds_only_increased(model: Model) -> bool:
+    """Return whether each stored number that ``within`` reads grows by addition, and so is among ``bounded_slots``."""
+    flows = (flow.root for flow in _Analysis(model, set()).slots)
+    return all(flow.is_increased for flow in flows if flow.is_bounded)
+
+
 def bounded_slots(model: Model) -> set[str]:
     """Return the variables and fields with the growing numbers that ``within`` reads."""
     flows = {name: flow.root for name, flow in _Analysis(model, set()).flows.items() if isinstance(name, str)}
@@ -200,7 +206,7 @@ class _Analysis:
                 self._subscripts.append((self._flow(base, scope), place, result))
                 return result
             case core.Index(base=base, index=index):
-                self._flow(index, scope).root.is_plain = True
+                self._flow(index, scope._replace(is_in_bound=False)).root.is_plain = True
                 return self._flow(base, scope)
             case core.CollectionLiteral(kind="tuple", items=items) | core.Unpack(targets=items):
                 return Flow(items={place: self._flow(item, scope) for place, item in enumerate(items)})

@@ -2,7 +2,7 @@
 
 The formulas ignore ``within``, and assume that variables hold values of their types. Without a bound, only a model
 error breaks that assumption. With one, the bound may be all that keeps a number in its ``Range``. So a proof reaches
-beyond the horizon only if no step can leave a type.
+beyond the horizon only if no step can leave a type, and no step with a bound chooses from a range that may end with it.
 
 The formulas also have room for just one file of each client of a ``Coordination``, while the model has any number.
 
@@ -21,7 +21,9 @@ from conclave.engines.every_n.translation.transitions import GuardedTransition, 
 from conclave.engines.every_n.translation.translator import RuleTranslator
 from conclave.language.coordination import FILES
 from conclave.language.data.sizes import open_sizes
+from conclave.language.data.types import IntType
 from conclave.language.model import Model
+from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.results.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
 
 ONE_FILE_EACH = Limit(LimitKind.OPEN_SIZE, "runs in which no client has a second file", is_of_engine=True)
@@ -43,7 +45,7 @@ class Coverage:
             limits.append(ONE_FILE_EACH)
 
         bounds = [bound for step in (*self._rules.steps, *self._rules.impossible) for bound in step.bounds]
-        if bounds and not self._keeps_types(self._lemmas if uses_lemmas_for_types else []):
+        if bounds and (self._bounds_a_choice() or not self._keeps_types(self._lemmas if uses_lemmas_for_types else [])):
             model = self._model
             shown = {name: param.show(model.parameters[name]) for name, param in model.declared_parameters.items()}
             limits += [Limit(LimitKind.WITHIN, bound.source.at.simplified_text(shown)) for bound in bounds]
@@ -60,6 +62,12 @@ class Coverage:
                 return True
             lemmas.remove(result.lemma)
         return False
+
+    def _bounds_a_choice(self) -> bool:
+        bounded = {step.name for step in self._rules.steps if step.bounds}
+        rules = (rule for rule in self._model.rules if rule.name in bounded)
+        choices = (parameter.type for rule in rules for parameter in rule.parameters)
+        return any(type(typ) is IntType and typ != node_type(self._model) for typ in choices)
 
     def _keeps_types(self, lemmas: list[Lemma]) -> bool:
         overflows = ([step.guard, overflow] for step in self._rules.steps for overflow in self._overflows(step))

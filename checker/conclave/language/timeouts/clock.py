@@ -65,8 +65,6 @@ class Timeout:
     """Whether its range can begin with 0."""
     has_deadline: bool = True
     """False without ``after=``: only fairness makes it expire."""
-    sampled: int = 0
-    """Its longest duration while the numbers that ``function`` reads are small."""
 
     @cached_property
     def keys(self) -> tuple[int, ...]:

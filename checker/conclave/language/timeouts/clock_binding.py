@@ -205,7 +205,7 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, fu
     known = set(map(in_ticks, _all(durations)))
     reads_state = any(possible.reads_state for possible in durations.values())
     is_guess = not _is_complete(durations) or (reads_state and is_lifted(model))
-    most = sampled = max(longest for _, longest in known)
+    most = max(longest for _, longest in known)
     if is_guess:
         most = min(
             max(most, _GUESSED_TICKS, *clock.waits.values(), max(further, default=0) // clock.resolution), _MAX_TICKS
@@ -213,7 +213,6 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, fu
     timeout = Timeout(
         rule=rule,
         most=_fitting(clock, f"the duration of {rule.name}", most),
-        sampled=sampled,
         function=mark.after if reads_state else None,
         can_tie=mark.is_random and (reads_state or any(most - least > clock.latency for least, most in known)),
         can_be_instant=reads_state or any(0 == least < most for least, most in known),

@@ -81,11 +81,6 @@ class Timing:
         """Return whether the rule is a timeout that the clock lets expire."""
         return rule.expiry is not None and rule.method in self.timeouts
 
-    def has_one_duration(self, name: str) -> bool:
-        """Return whether all timers of a timeout have the same range, in every state."""
-        durations = {timer.duration for timer in self.timers.values() if timer.timeout.rule.name == name}
-        return len(durations) == 1 and None not in durations
-
     def must_be_received(self, rule: Rule) -> bool:
         """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait."""
         is_receipt = rule.network in self.links and rule.kind is RuleKind.RECEIVE

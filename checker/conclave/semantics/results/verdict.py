@@ -242,6 +242,11 @@ class Verdict:
         return self.outcome is Outcome.HOLDS and self.trace is not None
 
     @builtins.property
+    def lacks_witness(self) -> bool:
+        """Whether it is violated because no run reaches its goal. Like a proof, that is about all runs."""
+        return self.outcome is Outcome.VIOLATED and self.trace is None
+
+    @builtins.property
     def is_proof(self) -> bool:
         """Whether the property holds by an argument about all runs, which alone can rest on assumptions."""
         return self.outcome is Outcome.HOLDS and self.trace is None

@@ -10,7 +10,7 @@ from conclave.base.numerals import plural
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Verdict
-from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.actor import Actor, overrides
 from conclave.systems.actors.local import Behavior
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.process import REQUEST_NUMBERS
@@ -22,19 +22,18 @@ _MAX_CONDITION = 70
 def horizon_cutoffs(model: ActorSystem, proof: Verdict, last_moment: str) -> Iterator[Cutoff]:
     """A search only tells that some bound has cut off a step. The tables also tell whether ``is_within`` has."""
     kinds = {limit.kind for limit in proof.limits if limit.is_horizon}
-    if not kinds:
-        return
-
     behavior = model._tables.behavior
-    leaving = {local.me for local, outcome in behavior.outcomes() if outcome.leaves_bound}
-    if not leaving and not model.room and LimitKind.LAST_TICK not in kinds:  # the search could not tell
-        leaving = {me for me in range(behavior.config.size) if behavior.config.has_bound(me)}
-    for cls in dict.fromkeys(behavior.config.classes[me] for me in sorted(leaving)):
+    classes = behavior.config.classes
+    # A copy that ignores the bound proves nothing beyond it: its number may also end a range, as in range(LAST + 1).
+    bounded = behavior.beyond_bound if kinds or behavior.config.is_widened else set()
+    if kinds == {LimitKind.WITHIN} and not bounded and not model.room:  # the search could not tell
+        bounded = {cls for cls in classes if overrides(cls, "is_within")}
+    for cls in (cls for cls in dict.fromkeys(classes) if cls in bounded):
         yield Cutoff(CutoffKind.WITHIN, f"while {_describe_bound(cls, behavior)}")
 
     if LimitKind.LAST_TICK in kinds:
         yield Cutoff(CutoffKind.LAST_TICK, f"up to {last_moment}")
-    if model.room:
+    if kinds and model.room:
         yield Cutoff(CutoffKind.WITHIN, f"with at most {plural(model.room, 'message')} on a link")
 
 
@@ -80,7 +79,8 @@ class _Numbers(ast.NodeTransformer):
         # A name in lower case may be a variable, of which this would be only the initial value.
         self._names = {name: value for name, value in variables.globals.items() if name.isupper()}
         self._names |= variables.nonlocals
-        self._attributes = {name: getattr(cls, name) for name in dir(cls) if name.isupper()} | dict(parameters)
+        self._attributes = {name: getattr(cls, name) for name in dir(cls) if name.isupper()}
+        self._attributes |= {name: value for name, value in parameters.items() if hasattr(cls, name)}
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return _number_or(self._names.get(node.id), node)

@@ -159,6 +159,8 @@ class Behavior:
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
         self.makes_requests = False
         self.reuses_request_numbers = False
+        self.beyond_bound: set[type[Actor]] = set()
+        """The classes whose ``is_within`` has been false after some step."""
         self.dropped_coroutines: dict[str, Position | None] = {}
         self.bound_has_result: dict[type[Actor], bool] = {}
         """For each class, whether its ``is_within`` has ever returned something other than None."""
@@ -385,7 +387,7 @@ class Behavior:
         cls = self.config.classes[process.me]
         assert actor is not None
         leader, term, _ = self._view(process)
-        is_within = self.config.is_widened or actor.is_within()
+        is_within = actor.is_within()
         state_of(actor)
         if self.monitor.sees_calls:
             sys.setprofile(None)  # the user's code is done
@@ -399,7 +401,10 @@ class Behavior:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
 
-        return truth_of(is_within, actor.is_within)
+        if truth_of(is_within, actor.is_within):
+            return True
+        self.beyond_bound.add(cls)
+        return self.config.is_widened
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
