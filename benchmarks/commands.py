@@ -149,7 +149,8 @@ def _unknown_properties(report: Report) -> str:
 
 def _main_verdicts(report: Report) -> str:
     marks = {"holds": "✓", "unknown": "?"}
-    return " ".join(marks.get(report["properties"][name]["verdict"], "✗") for name in MAIN_PROPERTIES)
+    verdicts = (report["properties"][name] for name in MAIN_PROPERTIES)
+    return " ".join("◐" if one.get("bounded_by") else marks.get(one["verdict"], "✗") for one in verdicts)
 
 
 def _verdict(report: Report) -> str:

@@ -46,6 +46,7 @@ def test_run_as_json(capsys: pytest.CaptureFixture[str]) -> None:
         "cause": None,
         "extent": found["extent"],
         "trace": None,
+        "bounded_by": [],
         "assumptions": [],
     }
 

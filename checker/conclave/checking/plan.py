@@ -28,7 +28,6 @@ from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
 from conclave.checking.timing.urgency import has_clock
-from conclave.checking.verdicts.certificates import without_overturned_certificates
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
@@ -114,6 +113,10 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
 
         if check.result.bounded or request.wider > 1:
             _widen(check, run_check)
+    if not any(verdict.certificate for verdict in as_given.verdicts):
+        return check.result
+    from conclave.checking.verdicts.certificates import without_overturned_certificates
+
     return without_overturned_certificates(as_given, check.result)
 
 

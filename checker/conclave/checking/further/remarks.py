@@ -8,9 +8,9 @@ from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
-from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
 from conclave.checking.verdicts.credits import credits_of
 from conclave.language.model import Model
+from conclave.language.timeouts.budget import has_timeouts
 from conclave.semantics.compiler.access_log import CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
@@ -50,11 +50,15 @@ def _hints_on_errors(result: Run) -> Iterator[str]:
 def _timing_by_hand(check: Check) -> Iterator[Assumed]:
     """Name the timing that a model has written by hand, or has left out."""
     model = check.result.model
+    for proof in check.proofs:
+        yield Assumed(proof.property, [*assumed_delays(model, proof), *assumed_urgency(model)])
+    if not has_timeouts(type(model)):
+        return
+    from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
+
     temporal = {prop.name for prop, _ in check.request.selection.temporal}
     for proof in check.proofs:
-        assumptions = [*assumed_delays(model, proof), *assumed_urgency(model)]
         if proof.property in temporal:
-            assumptions += assumed_expiries(model)
+            yield Assumed(proof.property, [*assumed_expiries(model)])
         if any(one.kind is AssumptionKind.EARLY_TIMEOUTS for one in proof.assumptions):
-            assumptions += assumed_waiting(model)
-        yield Assumed(proof.property, assumptions)
+            yield Assumed(proof.property, [*assumed_waiting(model)])

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.checking.adapters.every_n.lemma_file import LEMMAS
-from conclave.checking.adapters.symbolic.engine import CERTIFICATE
+from conclave.checking.adapters.symbolic.engine import CERTIFICATE, LEMMAS
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.language.formulas.formula import Formula
 from conclave.semantics.requests.request import Request

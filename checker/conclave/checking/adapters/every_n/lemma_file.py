@@ -12,18 +12,9 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import UsageError
 from conclave.checking.verdicts.certificates import save_certificate
-from conclave.semantics.requests.request import Option
 
 if TYPE_CHECKING:
     from conclave.engines.every_n.invariants.lemma_source import LemmaSource
-
-LEMMAS = Option[Path | None](
-    name="lemmas",
-    default=None,
-    help="write the guessed lemmas and measures as a subclass of the model, which is proved without guessing",
-    metavar="FILE.py",
-    parse=Path,
-)
 
 _FIRST_WORDS = '"""Lemmas that Conclave has found'
 

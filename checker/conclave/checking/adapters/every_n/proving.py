@@ -19,12 +19,12 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.adapters.every_n.failed_proofs import failed_test, search_deadline, with_diagnosis
 from conclave.checking.adapters.every_n.invariants import InvariantVerdicts
-from conclave.checking.adapters.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
+from conclave.checking.adapters.every_n.lemma_file import check_lemma_file, write_lemma_file
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion, find_model_error
 from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
 from conclave.checking.adapters.every_n.termination import Answer, TerminationVerdicts
 from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
-from conclave.checking.adapters.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
+from conclave.checking.adapters.symbolic.engine import CERTIFICATE, LEMMAS, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.asking.unknown import stopped_by
 from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate

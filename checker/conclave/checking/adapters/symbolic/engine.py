@@ -39,6 +39,14 @@ CERTIFICATE = Option[Path | None](
     metavar="FILE.smt2",
     parse=Path,
 )
+LEMMAS = Option[Path | None](
+    name="lemmas",
+    default=None,
+    help="write the guessed lemmas and measures as a subclass of the model, which is proved without guessing",
+    metavar="FILE.py",
+    parse=Path,
+)
+"""For ``every-n``, which shares ``CERTIFICATE``. Each check imports both, and few the code that writes their files."""
 
 FIRST_DEPTHS = (3, 6)
 """All properties are searched to these depths before any is searched deeper.
