@@ -166,6 +166,9 @@ class Verdict:
     needs_wider_limits: bool = False
     """Whether the first limits hide the counterexample. The time for widening then decides which search finds one."""
 
+    # Programs for version 0.10.0 may read these. There, too, None says that nothing has looked.
+    outrun = stall_test = variety = None
+
     def __post_init__(self) -> None:
         cause = None
         if self.outcome is Outcome.UNKNOWN:

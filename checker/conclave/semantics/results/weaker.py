@@ -13,7 +13,7 @@ class WeakerAnswer(NamedTuple):
 
 
 def describe_weaker(answers: Sequence[WeakerAnswer]) -> str:
-    """Return text such as "holds with slow_links=0, and with n=4 (up to the horizon)"."""
+    """Return text such as "holds with slow_links=0, and with n=4 (up to term 12)"."""
     groups: dict[tuple[bool, str], list[str]] = {}
     for answer in answers:
         assignments = " ".join(f"{name}={value}" for name, value in answer.parameters.items())
