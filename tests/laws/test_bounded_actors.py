@@ -248,6 +248,7 @@ def test_a_bug_that_no_search_reaches_gets_no_proof(tmp_path: Path) -> None:
     assert "--wider drops is_within" in verdict.reason
 
 
-def test_states_that_end_beyond_is_within_get_a_proof(tmp_path: Path) -> None:
+def test_states_that_end_beyond_is_within_keep_that_bound(tmp_path: Path) -> None:
+    """They may end only because the number of the bound also ends a range."""
     source = CANDIDATE.format(count=12).replace("self.leader = self.me", "self.leader = 0")
-    assert limits_of(checked(written(tmp_path, source), wider=4)) == []
+    assert limits_of(checked(written(tmp_path, source), wider=4)) == ["while term <= 3"]
