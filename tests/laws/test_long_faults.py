@@ -71,7 +71,9 @@ def test_the_last_attempt_counts_if_it_fits_into_the_outage(bound: str, seed: in
 
     # The attempts are at least 1000 apart, and the outage may begin and end at one.
     assert_verdict(question.given(longest_outage=1000 * (attempts - 1)), VIOLATED)
-    assert_verdict(question.given(longest_outage=1000 * (attempts - 2)), HOLDS)
+    # Terms that are no counters get a ceiling, and a wider check in which no run reaches it has no proof (bounds.md).
+    unrefuted = (HOLDS, UNKNOWN) if bound in ("absolute", "range") else (HOLDS,)
+    assert_verdict(question.given(longest_outage=1000 * (attempts - 2)), *unrefuted)
 
 
 @pytest.mark.parametrize("seed", some(range(8), 1))
