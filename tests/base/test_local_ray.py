@@ -15,7 +15,7 @@ from conclave.base.ray_cluster import ray_connection
 
 @pytest.fixture
 def fake_ray(monkeypatch):
-    ray = MagicMock(is_initialized=lambda: False)
+    ray = MagicMock(is_initialized=lambda: False, __version__="2.61.0")
     ray.constants = SimpleNamespace(ENABLE_RAY_CLUSTER=True)
     ray.Node = SimpleNamespace(start_api_server=lambda: "dashboard")
     modules = {"": ray, "._private.node": ray, "._private.worker": ray, "._private.ray_constants": ray.constants}
@@ -47,6 +47,14 @@ def test_the_settings_hold_for_the_start_alone(address, fake_ray, monkeypatch):
 def test_a_ray_that_cannot_be_kept_here_is_not_started(part, fake_ray):
     vars(getattr(fake_ray, part)).clear()
     with pytest.raises(UsageError, match="cannot keep this version of Ray"), ray_connection("local"):
+        pass
+    fake_ray.init.assert_not_called()
+
+
+@pytest.mark.parametrize("version", ["2.60.1", "2.62.0", "2.610.0", "3.0.0.dev0"])
+def test_an_unknown_version_of_ray_is_not_started(version, fake_ray):
+    fake_ray.__version__ = version
+    with pytest.raises(UsageError, match=r"pip install 'ray==2\.61\.\*'"), ray_connection("local"):
         pass
     fake_ray.init.assert_not_called()
 

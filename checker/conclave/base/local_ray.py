@@ -19,10 +19,15 @@ from conclave.base.errors import UsageError
 
 _SEVERAL_MACHINES = "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"
 """In spite of its name, it also works on Linux. Each process of Ray reads it once, into ``ENABLE_RAY_CLUSTER``."""
+_KNOWN_RELEASE = "2.61"
+"""Another release may reach out in further ways, even if it has the private names that are replaced here."""
+_REFUSAL = f"--cluster local cannot keep this version of Ray on this machine: pip install 'ray=={_KNOWN_RELEASE}.*'"
 
 
 def start_local_ray(ray: Any, **options: Any) -> Any:
     """Like ``ray.init``. Raises ``UsageError``, and starts nothing, if this Ray lacks the means to keep it here."""
+    if not ray.__version__.startswith(f"{_KNOWN_RELEASE}."):
+        raise UsageError(_REFUSAL)
     constants = import_module("ray._private.ray_constants")
     node = import_module("ray._private.node").Node
     with (
@@ -37,7 +42,7 @@ def start_local_ray(ray: Any, **options: Any) -> Any:
 @contextmanager
 def replaced(owner: object, name: str, value: object) -> Iterator[None]:
     if not hasattr(owner, name):
-        raise UsageError("--cluster local cannot keep this version of Ray on this machine: pip install 'ray==2.61.*'")
+        raise UsageError(_REFUSAL)
     original = getattr(owner, name)
     setattr(owner, name, value)
     try:

@@ -177,6 +177,12 @@ def test_a_missing_package_is_named(monkeypatch):
         Driven()
 
 
+def test_another_version_of_fakeredis_is_refused(monkeypatch):
+    monkeypatch.setattr("fakeredis.__version__", "2.42.1")
+    with pytest.raises(ModelMistake, match=r"(?s)fakeredis 2\.42\.1.*pip install 'fakeredis\[lua\]==2\.42\.0'"):
+        Driven()
+
+
 @pytest.mark.middle
 @pytest.mark.parametrize(
     "style", ["Watching", *(pytest.param(s, marks=pytest.mark.full) for s in ("Renewing", "Fencing", "Awaiting"))]

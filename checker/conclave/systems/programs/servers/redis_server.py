@@ -20,6 +20,8 @@ from conclave.systems.programs.servers.server import Connection, Server
 from conclave.systems.programs.servers.wall_time import wall_time
 
 _NUMBER = re.compile(rb"\b\d+(?:\.\d+)?\b")
+_FAKEREDIS_VERSION = "2.42.0"
+"""``redis_commands.py`` overrides private methods of this version. With 2.42.1, a script ends the process."""
 _HEADER = re.compile(rb"[*$](\d+)\r\n")
 _WHILE_LOADING = re.compile(
     rb"(?i)auth|client|discard|echo|exec|hello|info|multi|p?(un)?subscribe|s?publish|pubsub|reset|select|time|(un)?watch"
@@ -213,10 +215,14 @@ def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
 
 
 def _commands() -> Any:
+    remedy = f"install the extra redis, or pip install 'fakeredis[lua]=={_FAKEREDIS_VERSION}'"
     try:
+        import fakeredis
+
+        if fakeredis.__version__ != _FAKEREDIS_VERSION:
+            raise ModelMistake(f"RedisServer does not work with fakeredis {fakeredis.__version__}", remedy)
         import conclave.systems.programs.servers.redis_commands as commands
     except ImportError as error:
-        remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.0'"
         raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
     return commands
 
