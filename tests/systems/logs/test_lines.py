@@ -71,7 +71,8 @@ def test_a_damaged_file_is_named(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("file", "name"), [("x/a.log", "a"), ("a.log.1.gz", "a"), ("a.b.txt", "a.b"), (".log", ".log")]
+    ("file", "name"),
+    [("x/a.log", "a"), ("a.log.1.gz", "a"), ("a.b.txt", "a.b"), (".log", ".log"), ("B.LOG", "B")],
 )
 def test_names_of_files(file: str, name: str) -> None:
     assert stem(file) == name

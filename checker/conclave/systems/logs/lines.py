@@ -121,4 +121,4 @@ def _occurrences(text: bytes, word: bytes) -> Iterator[int]:
 def stem(file: str) -> str:
     """Return a file's name without suffixes such as ``.log.1.gz``."""
     name = Path(file).name
-    return re.sub(r"(\.(log|txt|json|jsonl|out|err|gz|\d+)|[.-]\d{4}-?\d\d-?\d\d[\dT-]*)+$", "", name) or name
+    return re.sub(r"(?i)(\.(log|txt|json|jsonl|out|err|gz|\d+)|[.-]\d{4}-?\d\d-?\d\d[\dT-]*)+$", "", name) or name
