@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from html.parser import HTMLParser
 from pathlib import Path
 
 import pytest
 
-from conclave import UNLIMITED, Election, Var, check, rule, within
+from conclave import UNLIMITED, Election, Map, Var, check, rule, timeout, when, within
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.command.reports.flow import idle_steps, message_flow
@@ -363,3 +364,31 @@ def test_source_panels_and_chips_wrap_their_lines(chromium: Browser, tmp_path: P
     assert name in chromium.text(".chips")
     too_wide = "return [...document.querySelectorAll(arguments[0])].filter(e => e.scrollWidth > e.clientWidth).length"
     assert chromium.js(too_wide, ".source pre, .chips") == 0
+
+
+class Impatient(Election):
+    """Each node takes over when its own timeout expires."""
+
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=(300, 450))
+    def take_over(self, i):
+        when(not self.leads[i])
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_violation_on_the_way_does_not_make_a_search_partial() -> None:
+    result = check(Impatient(n=2, latency=5), properties=["uniqueness"], options={"exhaustive": True})
+    assert result.verdict("uniqueness").outcome is Outcome.VIOLATED
+    page = run_report(result)
+    assert "zones, exhaustive" in page and "not exhaustive" not in page
+
+
+def test_several_scopes_name_their_properties() -> None:
+    result = check(Impatient(n=2), properties=["uniqueness"])
+    verdicts = tuple(replace(verdict, scope=f"search {k}") for k, verdict in enumerate(result.verdicts))
+    page = run_report(replace(result, verdicts=verdicts))
+    assert "<p>no model error: search 0</p><p>uniqueness: search 1</p>" in page

@@ -52,7 +52,7 @@ def run_report(run: Run) -> str:
         EMPTY if run.chances is None else probability_section(run.chances),
         _evidence_sections(run, section_ids, explorer),
         element("h2", "What was checked"),
-        join(paragraph(scope) for scope in dict.fromkeys(verdict.scope for verdict in run.verdicts)),
+        join(map(paragraph, _scopes(run))),
         element("div", element("table", element("tbody", *rows), class_="verdicts"), class_="wide"),
         paragraph(_scope_disclaimer(run)),
         join(paragraph(f"Note: {note}") for note in run.remarks),
@@ -89,6 +89,16 @@ def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplo
         body = evidence_body(verdict, section_id, explorer)
         sections.append(element("section", heading, body, class_="evidence", id=section_id, data_first=k == first))
     return join(sections)
+
+
+def _scopes(run: Run) -> list[str]:
+    """If the verdicts come from several searches, name the properties of each."""
+    names_by_scope: dict[str, list[str]] = {}
+    for verdict in run.verdicts:
+        names_by_scope.setdefault(verdict.scope, []).append(verdict.property)
+    if len(names_by_scope) == 1:
+        return [*names_by_scope]
+    return [f"{', '.join(names)}: {scope}" for scope, names in names_by_scope.items()]
 
 
 def _verdict_row(verdict: Verdict, section_id: str) -> Markup:

@@ -241,6 +241,8 @@ class _ZoneCheck:
         audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
         runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
         builder = self._builder
+        for name, early in self._verdicts.items():  # these were found while the search was under way
+            self._verdicts[name] = replace(early, scope=builder.scope, extent=builder.extent)
         self._verdicts[NO_MODEL_ERROR.name] = builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
         if request.asks_about_starvation and NO_STARVED_TIMEOUT.name not in request.properties:
