@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import time
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -12,6 +14,7 @@ from conclave.command.check import _shipped_banner, parse_duration
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.progress import ProgressCounter
+from conclave.regression.suites import check_suites
 
 SUITE = 'model = "chang-roberts"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
 
@@ -87,3 +90,58 @@ def test_units_of_times(text: str, seconds: float) -> None:
 def test_invalid_durations(text: str) -> None:
     with pytest.raises(UsageError, match="--budget takes a time"):
         parse_duration(text, "--budget")
+
+
+def check_text(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> tuple[int, str]:
+    suite = tmp_path / "mine.toml"
+    suite.write_text(text, "utf-8")
+    status = main(["check", str(suite), "--processes", "1"])
+    return status, "".join(capsys.readouterr())
+
+
+def test_a_new_violation_is_the_first_difference(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """Without a detector, a ring stays safe but elects nobody after a crash."""
+    mistaken = 'expect = { uniqueness = "violated" }\nbecause = { uniqueness = "a slip" }\n'
+    text = SUITE.replace("n = 2", "n = 2, crashes = 1") + mistaken
+    status, output = check_text(text, tmp_path, capsys)
+    differences = re.findall(r"differs: (.*)", output)
+    assert status == EXIT_FAILED
+    assert differences[0].endswith("expected holds, found violated")
+    assert "uniqueness: expected violated, found holds" in differences
+
+
+def test_a_row_includes_the_time_after_the_search(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    compare = check_suites.compare
+
+    def linger_and_compare(*arguments):
+        time.sleep(3)
+        return compare(*arguments)
+
+    monkeypatch.setattr(check_suites, "compare", linger_and_compare)
+    _, output = check_text(SUITE, tmp_path, capsys)
+    assert float(re.search(r"ok +two .* ([\d.]+) s ", output)[1]) >= 3
+
+
+@pytest.mark.parametrize(("parameters", "sign"), [("n = 2", "stop"), ("n = 2, crashes = 1", "FAIL")])
+def test_an_interrupted_row_fails_only_with_a_new_violation(
+    parameters: str, sign: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    compare = check_suites.compare
+    monkeypatch.setattr(
+        check_suites, "compare", lambda config, run, *rest: compare(config, replace(run, interrupted=True), *rest)
+    )
+    status, output = check_text(SUITE.replace("n = 2", parameters), tmp_path, capsys)
+    assert status != EXIT_OK
+    assert f"  {sign} two" in output
+    assert ("differs:" in output) == (sign == "FAIL")
+
+
+@pytest.mark.parametrize(("character", "name"), [("\xa0", "no-break space"), ("\u200b", "zero width space")])
+def test_an_invisible_character_is_named(
+    character: str, name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    status, output = check_text(SUITE.replace("name =", f"name ={character}"), tmp_path, capsys)
+    assert status == EXIT_USAGE
+    assert "line 3" in output and name in " ".join(output.split())

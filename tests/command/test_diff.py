@@ -101,6 +101,16 @@ def test_a_model_error_in_one_version(repository: Path, capsys: pytest.CaptureFi
     assert "counter.py has a model error" in out
 
 
+def test_a_new_violation_is_the_first_change(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    second = "\n\n    @invariant\n    def tiny(self):\n        return self.x < 4\n"
+    repository.write_text(MODEL.replace("self.x < 4", "self.x < 2") + second)
+    git("commit", "-am", "Claim too much")
+    repository.write_text(MODEL + second.replace("< 4", "< 2"))
+    assert main(["diff", "main:counter.py:Counter", "counter.py"]) == EXIT_FAILED
+    out = capsys.readouterr().out
+    assert out.index("tiny: holds → violated") < out.index("small: violated")
+
+
 def test_a_run_that_ends_sooner(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The same is seen up to there: what differs is whether more comes."""
     repository.write_text(MODEL.replace("Param(3)", "Param(2)"))

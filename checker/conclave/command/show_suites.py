@@ -59,15 +59,20 @@ class SuiteTable:
             print(f"\n{config.suite.stem}")
 
         is_new = not checked.as_expected and not self._fails(checked)
+        is_stopped = checked.interrupted and not any(entry.is_new_violation for entry in checked.differences)
         if checked.as_expected:
             sign = colorize("ok  ", Outcome.HOLDS)
+        elif is_stopped:
+            sign = colorize("stop", Outcome.UNKNOWN)
         elif is_new:
             sign = colorize("new ", Outcome.UNKNOWN)
         else:
             sign = colorize("FAIL", Outcome.VIOLATED)
         print(wrap_text(_result_text(checked), f"  {sign} {config.name:<{self._width}}  ", 9), flush=True)
 
-        if not is_new:  # recorded changes are listed at the end
+        if is_stopped:
+            print("       note: the check was interrupted; run it again")
+        elif not is_new:  # recorded changes are listed at the end
             for difference in checked.differences:
                 print(wrap_text(str(difference), f"       {colorize('differs', Outcome.VIOLATED)}: ", 9))
             _show_new_counterexample(checked)
@@ -242,13 +247,12 @@ def _result_text(checked: SuiteResult) -> str:
     if result is None:
         return "not checked"
     size = ""
+    took = "as before" if checked.is_cached else f"{checked.seconds:.2f} s"
     if result.figures is not None:
         noun = result.figures.unit + ("" if result.figures.states == 1 else "s")
-        took = "as before" if checked.is_cached else f"{result.figures.total:.2f} s"
         size = f"{format_count(result.figures.states):>11} {noun:<6} {took:>9}  "
     elif result.verdicts:
         names = ", ".join(dict.fromkeys(verdict.engine for verdict in result.verdicts))
-        took = "as before" if checked.is_cached else f"{checked.seconds:.2f} s"
         size = f"{names:>18} {took:>9}  "
     return size + _verdict_summary(checked, result)
 

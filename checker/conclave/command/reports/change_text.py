@@ -91,7 +91,9 @@ def _first_of(parts: Sequence[str], count: int) -> str:
 
 
 def _verdict_lines(change: VersionChange) -> Iterator[str]:
-    for name, before, after in change.verdicts():
+    """New violations come first, since the other changes tend to follow from them."""
+    violated = {name for _, names in _new_violations(change) for name in names}
+    for name, before, after in sorted(change.verdicts(), key=lambda changed: changed[0] not in violated):
         yield f"{name}: {_describe_verdict(before)} → {_describe_verdict(after)}"
     yield from map(str, change.figures)
 

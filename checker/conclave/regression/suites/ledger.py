@@ -4,6 +4,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
+from conclave.semantics.results.verdict import Outcome
+
 
 class Topic(Enum):
     """What an expectation is about."""
@@ -54,6 +56,11 @@ class Entry:
     is_permanent: bool = False
     excuse: str = ""
 
+    @property
+    def is_new_violation(self) -> bool:
+        is_refuted = self.topic is Topic.OUTCOME and self.actual in (Outcome.VIOLATED.value, Outcome.MODEL_ERROR.value)
+        return is_refuted and self.status is Status.DIFFERS
+
     def __str__(self) -> str:
         return f"{self.subject}: expected {self.expected}, found {self.actual}"
 
@@ -73,8 +80,12 @@ class Ledger:
 
     @property
     def failures(self) -> tuple[Entry, ...]:
-        """The differences. Without any, what is unchecked: a difference often ends a check before it is complete."""
-        return self.having(Status.DIFFERS) or self.having(Status.UNCHECKED)
+        """The differences. Without any, what is unchecked: a difference often ends a check before it is complete.
+
+        New violations come first, since the other differences tend to follow from them.
+        """
+        differences = sorted(self.having(Status.DIFFERS), key=lambda entry: not entry.is_new_violation)
+        return tuple(differences) or self.having(Status.UNCHECKED)
 
     @property
     def passes(self) -> bool:
