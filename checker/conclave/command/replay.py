@@ -5,7 +5,7 @@ import json
 import shlex
 from pathlib import Path
 
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
 
 
 def add_to(commands: Subcommands) -> None:
@@ -13,7 +13,8 @@ def add_to(commands: Subcommands) -> None:
         "replay",
         help="replay a saved counterexample after a change",
         description="Replay a run that conclave run --save has written, in the model or program as it is today.",
-        epilog="Exit status: 1 if the run is still a counterexample, or if that is unknown; otherwise 0.",
+        epilog="Exit status: 1 if the run is still a counterexample, or if that is unknown; "
+        "2 if it names a rule that the model does not have; otherwise 0.",
     )
     command.add_argument("file", metavar="FILE.json", help="the saved run")
     command.add_argument(
@@ -26,6 +27,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
+    from conclave.checking.saved.fitting import MISFIT, why_misfit
     from conclave.checking.saved.replaying import replay_saved
     from conclave.checking.saved.saved_run import read_saved_run
     from conclave.checking.shrinking.simplification import simplify_traces
@@ -48,21 +50,28 @@ def run(args: argparse.Namespace) -> int:
     found = () if replayed.verdict is None else (replayed.verdict,)
     result = Run(model if not found else replayed.followed.trace.model, name, shown_parameters(model), found)
     verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
-    if verdict is None:
+    misfit = why_misfit(saved, replayed)
+    reason = misfit or replayed.reason
+    if misfit:
+        answer = MISFIT
+    elif verdict is None:
         answer = "unknown" if replayed.is_unknown else "not violated by this run"
     else:
         answer = "still violated" if verdict.outcome is Outcome.VIOLATED else verdict.outcome.value
 
     if args.json:
         data = {"model": name, "parameters": result.parameters, "property": saved.property, "result": answer}
-        details = {"reason": replayed.reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
+        details = {"reason": reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
         print(json.dumps(data | details, indent=2))
     elif verdict is not None:
         print(f"{result.title}\n\n{violations_text([verdict], args.all)}\n")
         print(f"{mark(verdict.outcome)} {saved.property}: {answer}")
     else:
         parameters = [f"{key}={text}" for key, text in result.parameters.items()]
-        search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property])
-        reason = wrap_text(replayed.reason, "  ")
-        print(f"{result.title}\n\n{saved.property}: {answer}\n{reason}\n\nto check all runs: {search}")
+        saving = ["--save", args.file] if misfit else []
+        search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
+        print(f"{result.title}\n\n{saved.property}: {answer}\n{wrap_text(reason, '  ')}\n\nto check all runs: {search}")
+
+    if misfit:
+        return EXIT_USAGE
     return EXIT_FAILED if found or replayed.is_unknown else EXIT_OK

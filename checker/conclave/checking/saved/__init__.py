@@ -3,5 +3,5 @@
 ``saved_run.py`` is the format. Start with ``replaying.py``, which finds sizes that suffice for the run. It has
 ``following.py`` take the steps in the interpreter, and ``judging.py`` decide whether the result still violates the
 property. Nothing in a file is trusted: only enabled steps are taken, and the property is evaluated again.
-``times.py`` fits the ticks of a model to the times of a run.
+``times.py`` fits the ticks of a model to the times of a run, and ``fitting.py`` notices a rule that is gone.
 """

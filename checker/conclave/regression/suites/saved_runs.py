@@ -4,6 +4,7 @@ import hashlib
 import re
 
 from conclave.base.errors import UsageError
+from conclave.checking.saved.fitting import MISFIT, why_misfit
 from conclave.checking.saved.replaying import Replayed, replay_saved
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, read_saved_run, save
 from conclave.language.parameter_text import instantiate, parameters_from_table
@@ -38,6 +39,8 @@ def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[
             remarks.pop(verdict.property, None)
             if verdict.outcome is not configuration.expected(verdict.property):
                 remarks[file] = f"the saved run {file} violates {verdict.property}"
+        elif misfit := why_misfit(saved, replayed):
+            remarks[file] = f"{file} {MISFIT}: {misfit}"
         elif replayed.is_unknown or configuration.expected(saved.property) in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             remarks[saved.property] = f"{file}: {replayed.reason}"
     return verdicts, list(remarks.values())
