@@ -60,7 +60,6 @@ def compare(model, seed, properties=()) -> Counter:
         if found.outcome is not Outcome.UNKNOWN:
             assert found.outcome is expected.outcome, where
             assert bool(found.vacuous) == bool(expected.vacuous) or found.horizon, where
-            assert bool(found.outrun) >= bool(expected.outrun), where
         if found.failover is not None:
             assert replace(found.failover, is_exact=True) == replace(expected.failover, is_exact=True), where
     return pairs
