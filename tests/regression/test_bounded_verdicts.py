@@ -18,6 +18,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.verdict import Run
+from tests.checking.test_wider_limits import GAPS
 from tests.released.test_durations import edit
 
 MODEL = "missed_beats.py"
@@ -114,11 +115,11 @@ def test_a_suite_can_require_proofs(conclave: Command) -> None:
 
 def test_a_required_proof_does_not_depend_on_the_budget(conclave: Command, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(WIDENING_SECONDS, "60")
-    Path("count.py").write_text(SHORT_COUNT)
-    write_suite('only = ["small"]', "require_proof = true", model="count.py")
+    Path("gaps.py").write_text(GAPS)
+    write_suite("require_proof = true", model="gaps.py")
     assert "for the proof, write wider = 4" in conclave("check s.toml", EXIT_FAILED)
     edit("s.toml", "require_proof", "wider = 4\nrequire_proof")
-    assert "✓ 2" in conclave("check s.toml")
+    assert "✓ 1" in conclave("check s.toml")
 
 
 @pytest.mark.parametrize(
