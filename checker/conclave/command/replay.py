@@ -43,7 +43,7 @@ def run(args: argparse.Namespace) -> int:
     name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
     cls = find_model(name)
     parse_parameters(cls, changes)  # raises if one is invalid
-    kept = {key: text for key, text in saved.parameters.items() if key in cls.declared_parameters}
+    kept = saved.parameters_for(cls)
     model = instantiate(cls, parameters_from_table(cls, kept | dict(change.split("=", 1) for change in changes)))
 
     replayed = replay_saved(model, saved)

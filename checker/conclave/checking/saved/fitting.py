@@ -19,9 +19,10 @@ def why_misfit(saved: SavedRun, replayed: Replayed) -> str:
 
     cls = type(model)
     known = {rule.name for rule in model.rules}
-    kept = {name: text for name, text in saved.parameters.items() if name in cls.declared_parameters}
-    with suppress(ConclaveError):
-        known |= {rule.name for rule in instantiate(cls, parameters_from_table(cls, kept)).rules}
+    if any(step.rule not in known for step in saved.steps):
+        with suppress(ConclaveError):
+            as_saved = instantiate(cls, parameters_from_table(cls, saved.parameters_for(cls)))
+            known |= {rule.name for rule in as_saved.rules}
 
     for number, step in enumerate(saved.steps, 1):
         if step.rule not in known:

@@ -52,6 +52,10 @@ class SavedRun:
     loop_start: int | None
     steps: list[SavedStep]
 
+    def parameters_for(self, cls: type[Model]) -> dict[str, str]:
+        """Leave out those that the model has lost since the run was saved."""
+        return {name: text for name, text in self.parameters.items() if name in cls.declared_parameters}
+
     def text(self, folder: Path) -> str:
         """Return the content of a file in ``folder``, with a line for each step."""
         fields = {"format": _FORMAT, **asdict(self)}

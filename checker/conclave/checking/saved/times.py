@@ -25,9 +25,8 @@ def with_common_tick(model: Model, saved: SavedRun) -> tuple[Model, SavedRun]:
     passing = {rule.name for rule in model.rules if rule.timing is Pace.TICK}
     tick = old_tick = _tick_length(model)
     if any(step.rule in passing and TIME not in step.arguments for step in saved.steps):  # as 0.9.0 has saved them
-        kept = {name: text for name, text in saved.parameters.items() if name in cls.declared_parameters}
         with suppress(ConclaveError):
-            old_tick = _tick_length(instantiate(cls, parameters_from_table(cls, kept)))
+            old_tick = _tick_length(instantiate(cls, parameters_from_table(cls, saved.parameters_for(cls))))
     default = {TIME: str(old_tick)}
     steps = [SavedStep(s.rule, {**default, **s.arguments}) if s.rule in passing else s for s in saved.steps]
 
