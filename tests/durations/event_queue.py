@@ -148,9 +148,7 @@ class Simulation:
 
         kept = [arrival for arrival in arrivals if works(*arrival.link)]
         kept.sort(key=lambda arrival: arrival.link if self.model.order == "fifo" else arrival)
-        busy = {arrival.link for arrival in kept}
-        outages = frozenset(outage for outage in world.outages if outage.kind != "slow_links" or outage.victim in busy)
-        return world._replace(arrivals=tuple(kept), outages=outages)
+        return world._replace(arrivals=tuple(kept))
 
     def _running_timers(self, world: World, effect: Effect) -> Iterator[list[Expiry]]:
         """Yield the possible expiries of each timer that runs."""
@@ -286,8 +284,10 @@ class Simulation:
     def _repairs(self, world: World) -> Iterator[Move]:
         for outage in world.outages:
             is_over = outage.until <= world.now
-            if is_over or outage.kind != "slow_links":
-                after = world._replace(outages=world.outages - {outage})
+            after = world._replace(outages=world.outages - {outage})
+            if outage.kind == "slow_links" and not is_over:
+                yield Move(after)
+            else:
                 yield Move(after, duty=("weak", outage[:2]), is_due=is_over, is_last_chance=is_over)
         if world.apart:
             yield Move(world._replace(apart=frozenset()), duty=("weak", "heal"))
@@ -308,7 +308,7 @@ class Simulation:
                     yield self._outage(world, kind, node)
 
     def _link_faults(self, world: World) -> Iterator[Move]:
-        for k, arrival in self._next_arrivals(world):
+        for k, arrival in enumerate(world.arrivals):
             if self._affords(world, "losses"):
                 yield Move(world.paying("losses").without_arrival(k))
             if self._affords(world, "duplicates"):

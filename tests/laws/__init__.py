@@ -4,6 +4,7 @@
 * ``test_behavior.py``: what does not help an algorithm does not help its verdicts.
 * ``test_limits.py``: no wider limit refutes a ✓, and nothing within its printed scope refutes a ◐.
 * ``test_questions.py``: different questions about one model have consistent answers.
+* ``test_links.py``: what happens to a message in transit has the same meaning in every form of a link.
 * ``test_zones.py``: zones and ticks give the same answers.
 
 Laws alone would allow two wrong answers, so the other files know the right ones:

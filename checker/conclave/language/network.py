@@ -85,7 +85,7 @@ class Links:
     bound: Size | None = field(default=None, compare=False, repr=False)
     """The size of the model that ``capacity`` stands for."""
     timing: tuple[str, ...] = field(default=(), compare=False, repr=False)
-    """The variables of the clock that have an entry for each link. Dropping its messages resets them."""
+    """The variables of the clock whose entry for a link is reset when its messages are dropped."""
     last_sent: str = field(default="", compare=False, repr=False)
     """With ``partial_sends``, the variable that holds the messages of the last step."""
     unsent: str = field(default="", compare=False, repr=False)
@@ -144,8 +144,8 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
     defines ``is_alive``, messages to a crashed node are dropped.
 
     In a run, the environment loses at most ``losses`` messages and duplicates at most ``duplicates`` (``UNLIMITED``:
-    any number). On a FIFO link, this affects the message at the head. If no network of an ``Election`` has fault
-    arguments, they use the election's parameters.
+    any number). On a FIFO link of a model without durations, this affects the message at the head. If no network of an
+    ``Election`` has fault arguments, they use the election's parameters.
 
     With ``order=ANY`` and both budgets ``UNLIMITED``, a sent message can arrive at any later time, any number of times,
     or never. A link then stores only the set of sent messages: it is never full, and needs no fault steps.

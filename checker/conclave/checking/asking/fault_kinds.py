@@ -8,6 +8,7 @@ from conclave.semantics.results.scope_text import belongs_to_environment
 
 def kind_of(model: Model, rule: Rule) -> str:
     """Return the parameter that limits a fault, or else the name of its rule."""
+    rule = rule.at_head or rule
     if rule.name.startswith("crash_in_") and belongs_to_environment(rule):  # an actor crashes within a step
         return "crashes"
     if rule.network is None:

@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.base.errors import InternalError
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import (
     Answer,
@@ -23,6 +24,7 @@ from conclave.semantics.results.verdict import Outcome, Verdict
 
 
 def shared_counterexamples(check: Check) -> Iterator[Evidence]:
+    _require_consistent_outage(check)
     names = [verdict.property for verdict in check.result.verdicts if _is_open(verdict)]
     for verdict in refutations(check.request, names, check.result.violated.values()):
         yield Answer(verdict, Carries.RUNS)
@@ -38,6 +40,14 @@ def refutations(request: Request, names: Collection[str], violations: Iterable[V
     linear = [prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)]
     found = (_refutation(name, known) for name in linear if name in names)
     return [verdict for verdict in found if verdict is not None]
+
+
+def _require_consistent_outage(check: Check) -> None:
+    """An endless outage beside a proof is right only if its loop is unfair."""
+    outages = [replace(proof, trace=proof.failover.trace) for proof in check.proofs if proof.failover is not None]
+    endless = [outage for outage in outages if outage.trace is not None and outage.trace.loop_start is not None]
+    for refuted in refutations(check.request, [proof.property for proof in check.proofs], endless):
+        raise InternalError(f"{refuted.property} is said to hold, but the run of the longest outage violates it")
 
 
 def _is_open(verdict: Verdict) -> bool:

@@ -146,6 +146,7 @@ class FairnessConstraint:
 def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, FairnessConstraint]:
     """Return the constraints by name. Random choices and reordering links get none."""
     terms = encoding.terms
+    timing = timing_of(encoding.system.model)
     constraints = {"some step": FairnessConstraint(terms.false, dict.fromkeys(encoding.steps, terms.true))}
     for k, expr in enumerate(shape.recurring):
         constraints[f"recurring {k}"] = FairnessConstraint(encoding.condition(expr), {})
@@ -158,6 +159,8 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
         moving = []
         if link is not None:
             moving = _steps_applying(encoding, link, Op.POP, Op.PREPEND, Op.FIFO_EMPTY)
+        elif any(timing.is_fair_only_if_due(step.rule) for step in steps):
+            moving = [step for step in encoding.steps if timing.ends_wait(step.rule)]
         is_strong = steps[0].rule.fairness is Fairness.STRONG
         constraints[name] = FairnessConstraint(disabled, dict.fromkeys([*steps, *moving], terms.true), is_strong)
         if link is not None and link in encoding.alphabets:

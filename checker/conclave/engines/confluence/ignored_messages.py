@@ -220,14 +220,14 @@ def _without_deadlines(system: TransitionSystem, clock: Timing) -> Iterator[Inst
     The ages of messages and the stalls are left out. So is the count for ``leader_within``, which any step may reset:
     the next one does so, too.
     """
-    ignored = {LEADERLESS_TICKS, *(name for links in system.model.networks.values() for name in links.timing)}
+    ignored = {LEADERLESS_TICKS, *(name for links in clock.links.values() for name in links.variables)}
     is_control = system.deadlines is not None
     if is_control:  # these read wide durations, and change only with another variable or with the mark of their timer
         ignored |= {name for timeout in clock.timeouts.values() for name in (timeout.kept, timeout.recent)}
     for instance in system.instances:
         rule = system.rules[instance.rule]
         is_twin = is_control and rule.expiry is Expiry.TOGETHER
-        if is_twin or rule in HORIZONS or clock.stalled_by(rule) is not None:
+        if is_twin or rule in HORIZONS or clock.stalled_by(rule) or clock.released_by(rule):
             continue
         updates = {
             cell: new for cell, new in instance.own_updates.items() if system.cells[cell].variable not in ignored

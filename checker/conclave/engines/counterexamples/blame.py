@@ -382,12 +382,13 @@ class BlameAnalysis:
         losses = faults.describe_losses(step, event or self.trace[-1])
 
         lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
-        if step.rule.action is RuleAction.LOSE or step.rule.function is unsent:
+        action = (step.rule.at_head or step.rule).action
+        if action is RuleAction.LOSE or step.rule.function is unsent:
             for arrow in lost:
                 if arrow.end == number:
                     delivered = Intervention(frozenset({number}), {number: arrow.message})
                     yield Hypothesis(faults.describe_loss(arrow), (without, delivered))
-        elif step.rule.action is RuleAction.DUPLICATE:
+        elif action is RuleAction.DUPLICATE:
             copies = (arrow for arrow in faults.arrows if arrow.duplicated_at == number)
             yield from (Hypothesis(faults.describe_reordering(copy), (without,)) for copy in copies)
 

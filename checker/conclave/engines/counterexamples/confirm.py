@@ -7,12 +7,13 @@ unreachable.
 """
 
 from bisect import bisect_left
-from collections.abc import Callable, Collection, Hashable
+from collections.abc import Callable, Collection, Hashable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import ConclaveError
+from conclave.engines.liveness.graph.labels import is_tick
 from conclave.engines.liveness.graph.step_names import matches_step_name
 from conclave.engines.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
@@ -37,6 +38,8 @@ from conclave.language.formulas.formula import (
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.steps import Argument, Step
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.clocked_steps import has_stalled_link
 from conclave.semantics.interpreter.growth import closes_loop, map_numbers
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.absolute_counters import loop_growth
@@ -72,6 +75,15 @@ class Observer:
         if state not in self._enabled:
             self._enabled[state] = tuple(self.interpreter.enabled_steps(state))
         return self._enabled[state]
+
+    def _owed(self, state: State) -> Iterable[Step]:
+        """If time can pass without a stall, no message is due."""
+        steps = self.enabled(state)
+        timing = timing_of(self.model)
+        can_wait = timing.latency and any(is_tick(self._rules[step.rule]) for step in steps)
+        if can_wait and not self.interpreter.evaluate(has_stalled_link, state):
+            return (step for step in steps if not timing.is_fair_only_if_due(self._rules[step.rule]))
+        return steps
 
     def fairness_group(self, step: Step) -> int:
         """Return the index of a step's fairness constraint, or -1 if it has none."""
@@ -122,7 +134,7 @@ class Observer:
 
     def observe(self, state: State, step: Step | None, formula: Formula) -> Position:
         """Return the atoms and fairness groups at one position. ``step`` is None if the run stutters forever."""
-        enabled = frozenset(map(self.fairness_group, self.enabled(state))) - {-1}
+        enabled = frozenset(map(self.fairness_group, self._owed(state))) - {-1}
         taken = frozenset(() if step is None else [self.fairness_group(step)]) - {-1}
         return replace(self.observe_atoms(state, step, formula), enabled=enabled, taken=taken)
 

@@ -27,7 +27,13 @@ from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, check
 from conclave.engines.liveness.graph.csr import STUTTER, BoolArray, Graph, Int64Array, edges_from
 from conclave.engines.liveness.graph.fairness import FairnessGroups
-from conclave.engines.liveness.graph.labels import Labels, is_tick, queues_with_unstable_head
+from conclave.engines.liveness.graph.labels import (
+    Labels,
+    early_receipts,
+    is_tick,
+    not_due_code,
+    queues_with_unstable_head,
+)
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
 from conclave.engines.liveness.graph.scc import Trimmed, find_sccs, has_cycle, trim
 from conclave.engines.liveness.graph.spent_faults import spent_faults
@@ -127,10 +133,13 @@ class RunGraph:
         """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
 
         messages = None  # the code of the FIFO message that each transition delivers, if fairness depends on it
-        if heads and (self._beyond.steps or not self.is_acyclic):
-            system = exploration.system
+        system = exploration.system
+        early = {} if system.ignored else early_receipts(system)
+        if (heads or early) and (self._beyond.steps or not self.is_acyclic):
             zero = Terms().int(0)
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
+            for k, is_early in early.items():
+                codes[k] = system.terms.ite(is_early, system.terms.int(not_due_code(system)), codes[k])
             messages = weigh_transitions(exploration, codes, raw.offsets)
 
         self._split_queues = () if messages is None else tuple(heads)

@@ -62,6 +62,7 @@ class Automaton:
         self.control = control
         self.timing = timing_of(control.model)
         self.clocks = Clocks(control)
+        self._ended_by_step: set[Slot] = set()
         moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time())
         possible = (move for move in moves if terms.or_(move.instance.guard, move.instance.error) is not terms.false)
         self.moves = sorted(possible, key=lambda move: move.block.rule)
@@ -89,6 +90,10 @@ class Automaton:
             move = Move(Kind.STEP, rule, block, step, tuple(self._bounds_of_expiry(rule, block)))
             if self.timing.stalled_by(rule) is not None:
                 yield self._stall(move)
+            elif self.timing.released_by(rule) is not None:
+                (stall,) = (slot for cell, slot in self.clocks.stalls.items() if cell in step.own_updates)
+                self._ended_by_step.add(stall)
+                yield move._replace(bounds=(Bound(stall, terms.sub(stall.longest, terms.int(1)), is_upper=True),))
             elif move.bounds:
                 yield self._ending(Kind.ERROR, block, step.error)
                 guard = terms.and_(step.guard, terms.not_(step.error))
@@ -170,5 +175,6 @@ class Automaton:
         slots = self.clocks.with_deadlines
         for slot in slots:
             may_ripen = terms.and_(terms.truth(slot.count), terms.not_(slot.binds))
-            yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, Bound(slot, slot.shortest))
+            earliest = slot.longest if slot in self._ended_by_step else slot.shortest
+            yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, Bound(slot, earliest))
         yield self._move(Kind.IDLING, tick, terms.and_(*(terms.not_(terms.truth(slot.count)) for slot in slots)), {})

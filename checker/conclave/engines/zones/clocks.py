@@ -81,13 +81,13 @@ class Clocks:
         self.ties = self._tie_slots()
         links = [link for link in self._link_cells() if link.queue not in system.constants]
         self.links = {link: self._link_slot(link, links) for link in links}
-        stalls = [self._stall_slot(link) for link in links if link.stall not in system.constants]
+        self.stalls = {link.stall: self._stall_slot(link) for link in links if link.stall not in system.constants}
 
         is_owed = terms.false
         if has_leaders(system.model):
             is_owed = system.compile_predicate("a leader is owed", is_owed_a_leader).value
         outage = self._without_deadline(None, is_owed, terms.true, 0)
-        self.with_deadlines = [*self.timers.values(), *stalls, *self.links.values()]
+        self.with_deadlines = [*self.timers.values(), *self.stalls.values(), *self.links.values()]
         self.slots = [outage, *dict.fromkeys(self.ties.values()), *self.with_deadlines]
 
     def _has_mark(self, cell: int, mark: int) -> Expr:

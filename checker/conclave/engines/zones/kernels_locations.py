@@ -34,6 +34,7 @@ class Space(Struct):
     slots: int
     kinds: int  # zeros, for ``step``
     needs_time: Bytes  # by label
+    behind: Longs  # by label: how many messages follow the one that it takes or doubles, if that is not the head
     group: Words  # by label: the bit of its fairness group
     first_bound: Longs  # by label
     bounds: Longs  # triples of a slot, the place of the ticks in a description, and whether the bound is an upper one
@@ -256,6 +257,9 @@ def add_origins(space: Space, edge: Edge) -> None:
             continue
         for k in range(kept):
             edge.origins[first + k] = max(end - kept + k, oldest)  # a duplicate is as old as the head
+        # The messages before a lost or doubled one keep their places.
+        for k in range(min(kept, end - oldest) - space.behind[edge.label]):
+            edge.origins[first + k] = oldest + k
         edge.releases |= source.binds[oldest] & ~target.binds[first]
         if kept == end - oldest and slot == old_slot and slot < 64 and target.longest[first] != UNBOUNDED:
             edge.kept |= Word(1) << Word(slot)

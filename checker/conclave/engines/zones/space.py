@@ -158,6 +158,7 @@ class ZoneSpace:
         return {
             "description": np.zeros(len(description), np.int64),
             "needs_time": self.labels_of(lambda move: move.kind in (Kind.RIPENING, Kind.IDLING)),
+            "behind": np.array([m.block.arguments[2].value if m.rule.at_head else MAX_CLOCKS for m in automaton.moves]),
             "group": self.groups,
             "first_bound": np.array([0, *accumulate(len(move.bounds) for move in automaton.moves)]),
             "bounds": np.array(triples, np.int64),

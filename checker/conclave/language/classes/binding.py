@@ -209,7 +209,8 @@ def _bind_clock(model: BoundModel, rules: list[Rule], initializers: _Initializer
         declarations[name] = hidden.declaration
         initializers[name] = (hidden.initial, None)
     for name, links in clock.links.items():
-        model.networks[name] = replace(model.networks[name], timing=links.variables)
+        of_messages = tuple(one for one in links.variables if one != links.stall or not links.stall_ends)
+        model.networks[name] = replace(model.networks[name], timing=of_messages)
     _set_variables(model, variables, declarations)
 
 

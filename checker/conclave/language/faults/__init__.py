@@ -5,7 +5,7 @@ Start with ``crashes.py``. ``clocks.py`` adds pauses, hangs and drift to it, and
 partitions, on which ``detector.py`` builds its suspicions. ``links.py`` has the parameters for loss, duplication and
 reordering. ``language/election.py`` combines them all.
 
-Four modules take part in binding any model: ``fault_bounds.py`` gives a fault the budget that a parameter names,
+Five modules take part in binding any model: ``fault_bounds.py`` gives a fault the budget that a parameter names,
 ``party_crashes.py`` adds the crashes and restarts of external processes, ``party_cuts.py`` cuts nodes off from them,
-and ``partial_sends.py`` lets a crash cut a broadcast short.
+``partial_sends.py`` lets a crash cut a broadcast short, and ``queued_faults.py`` reaches behind the head of a link.
 """

@@ -140,6 +140,8 @@ class TimedLinks:
         head, so their number is enough. For an unordered link, it is a bag.
     stall: how much longer the link may stall.
     slow_link: the name of the fault.
+    stall_ends: the name of the step that ends a stall without a receipt. A model has none if only a receipt or a
+        permanent fault can empty a link. Such a fault then ends the stall, which would only add states.
     ages: in place of ``older`` if the latency has too many ticks, the ages above 0 from the head of a FIFO link on.
         Only the interpreter keeps them.
     """
@@ -148,6 +150,7 @@ class TimedLinks:
     stall: str
     slow_link: str
     ages: str = ""
+    stall_ends: str = ""
 
     @property
     def variables(self) -> tuple[str, ...]:

@@ -5,6 +5,7 @@ its timers and each network the ages of its messages, in variables that are just
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from enum import EnumMeta
 from itertools import chain, product
 from typing import Any
@@ -13,6 +14,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.marks import mark_value
+from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.domains import Bool, Domain, Map, as_domain
 from conclave.language.data.lifted_bounds import is_counted, is_lifted
 from conclave.language.data.sizes import INITIAL_SIZE, SIZES, size_overrides
@@ -286,6 +288,8 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
             timed = TimedLinks((), f"_{name}_stall", slow_link, f"_{name}_ages")
             queue = FifoType(IntType(0, min(clock.latency, _MAX_TICKS)), links.capacity)
             clock.variables[timed.ages] = _for_each_link(model, name, queue)
+        if budget and (links.losses or _can_empty_working_link(model)):
+            timed = replace(timed, stall_ends=f"{slow_link}_recovers")
         clock.links[name] = timed
 
         network = model.declared_variables[name]
@@ -295,6 +299,17 @@ def _add_links(clock: Clock, model: Any, taken: set[str]) -> None:
         clock.variables |= dict.fromkeys(timed.older, older)
         longest = 2 if _is_control(model) else clock.longest_stall
         clock.variables[timed.stall] = _for_each_link(model, name, IntType(0, longest if budget else 0))
+
+
+def _can_empty_working_link(model: Any) -> bool:
+    """A needless True only adds states."""
+    cls = type(model)
+    restarts = model.parameters.get("restarts") or any(rule.name.startswith("restart") for rule in crash_rules(model))
+    if restarts or {"heal", "reconnect_party"} & active_repairs(model):
+        return True
+    return any(
+        name in names_in_user_code(cls) or is_mentioned(cls, name) for name in ("drop", "disconnect", "break_link")
+    )
 
 
 def _for_each_link(model: Any, network: str, typ: Type) -> HiddenVariable:

@@ -14,6 +14,7 @@ from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.faults.party_cuts import has_party_cuts
+from conclave.language.faults.queued_faults import queued_faults
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT
@@ -151,12 +152,12 @@ def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Ru
 
     budget = model.parameters[SLOW_LINKS]
     for network, links in clock.links.items() if budget else ():
-        ends = model.networks[network].node
+        ends = tuple(RuleParameter(end, model.networks[network].node, is_random=False) for end in ("source", "target"))
         yield Rule(
             name=links.slow_link,
             kind=RuleKind.FAULT,
             fairness=Fairness.NONE,
-            parameters=tuple(RuleParameter(end, ends, is_random=False) for end in ("source", "target")),
+            parameters=ends,
             function=slow_link,
             doc=slow_link.__doc__ or "",
             actor=1,
@@ -164,6 +165,11 @@ def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Ru
             is_bounded=budget != UNLIMITED,
             counter=None if budget == UNLIMITED else SLOW_LINKS_LEFT,
         )
+        if links.stall_ends:
+            doc = stall_ends.__doc__ or ""
+            yield Rule(links.stall_ends, RuleKind.RULE, Fairness.NONE, ends, function=stall_ends, doc=doc, first_node=1)
+
+    yield from queued_faults(model, rules)
 
 
 def _clocked_ways(model: Any, on_time: Rule, timeout: Timeout) -> Iterator[Rule]:
@@ -178,6 +184,10 @@ def _clocked_ways(model: Any, on_time: Rule, timeout: Timeout) -> Iterator[Rule]
 
 def slow_link(model: Any, source: Any, target: Any) -> None:
     """The link stalls: time passes while its messages wait."""
+
+
+def stall_ends(model: Any, source: Any, target: Any) -> None:
+    """The link delivers in time again."""
 
 
 def _with_free_name(rule: Rule, taken: set[str]) -> Rule:

@@ -13,7 +13,7 @@ from conclave.base.exact import Time, as_fraction
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.data.expressions import Expression
 from conclave.language.data.types import Plain
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.steps import Argument
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, AnyTiming, has_timeouts
 from conclave.language.timeouts.clock import HiddenVariable, RuleTimer, TimedLinks, Timeout
@@ -71,6 +71,10 @@ class Timing:
         """Return the network, if the rule is the fault of a slow link."""
         return next((network for network, links in self.links.items() if links.slow_link == rule.name), None)
 
+    def released_by(self, rule: Rule) -> str | None:
+        """Return the network, if the rule ends a stall without a receipt."""
+        return next((network for network, links in self.links.items() if links.stall_ends == rule.name), None)
+
     @property
     def pauses(self) -> list[Timeout]:
         """What ends a pause or a hang after at most ``longest_stall``."""
@@ -85,6 +89,10 @@ class Timing:
         """Return whether the latency limits how long a rule's messages wait. Those of a prompt rule do not wait."""
         is_receipt = rule.network in self.links and rule.kind is RuleKind.RECEIVE
         return is_receipt and rule.is_fair and rule.timing is Pace.LATE
+
+    def is_fair_only_if_due(self, rule: Rule) -> bool:
+        """Return whether a rule is owed no step while time can pass: its message may be replaced before it is due."""
+        return self.latency > 0 and self.must_be_received(rule) and rule.fairness is Fairness.WEAK
 
     def is_urgent(self, rule: Rule) -> bool:
         """Return whether only a limited time can pass while a rule stays enabled."""

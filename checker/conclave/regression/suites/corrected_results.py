@@ -20,6 +20,8 @@ from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.model_properties import temporal_properties
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.arrows import MessageOutcome, arrows_of
+from conclave.semantics.traces.trace import Trace
 
 
 def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:
@@ -27,19 +29,41 @@ def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> 
     is_refuted = any(one.property == entry.about and one.needs_wider_limits for one in run.verdicts)
     if is_refuted and entry.topic is Topic.OUTCOME and configuration.may_predate("0.11.0"):
         return f"the model may be unchanged: {entry.about} fails only with wider limits than earlier versions searched"
-    if not configuration.may_predate("0.10.0") or entry.topic in (Topic.COVERAGE, Topic.REASON):
+    if entry.topic in (Topic.COVERAGE, Topic.REASON):
         return None
-    mistakes = [*_of_verdicts(run, entry)]
+    for version, find in (("0.10.0", _before_0_10), ("0.11.0", _before_0_11)):
+        if configuration.may_predate(version) and (mistakes := "; ".join(find(configuration, run, entry))):
+            return f"if the model is unchanged, the recorded result was wrong: before {version}, {mistakes}"
+    return None
+
+
+def _before_0_10(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+    yield from _of_verdicts(run, entry)
     if timing_of(run.model).has_durations:
-        mistakes += [*_of_outages(run.model, entry), *_of_runs(run.model)]
+        yield from _of_outages(run.model, entry)
+        yield from _of_runs(run.model)
     if _has_mentioned_faults(run.model):
-        mistakes.append("any mention of losses or duplicates switched that fault off")
+        yield "any mention of losses or duplicates switched that fault off"
     has_default_end = "last_tick" not in configuration.parameters and any(map(ends_at_last_tick, run.verdicts))
     if entry.topic is Topic.SIZE and has_default_end:
-        mistakes.append("the default last tick could come before the end of a count, or of several waits in a row")
-    if not mistakes:
-        return None
-    return f"if the model is unchanged, the recorded result was wrong: before 0.10.0, {'; '.join(mistakes)}"
+        yield "the default last tick could come before the end of a count, or of several waits in a row"
+
+
+def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterator[str]:
+    model = run.model
+    timing = timing_of(model)
+    if any(links.stall_ends for links in timing.links.values()):
+        yield "a stall ended when its messages were dropped or lost"
+    if any(rule.at_head for rule in model.rules):
+        yield "only the first message of a link could be lost or duplicated"
+    verdict = run.violated.get(entry.about)
+    if timing.latency and verdict is not None and verdict.trace is not None and _drops_in_loop(verdict.trace):
+        yield "fairness delivered a message that is replaced before it is due"
+
+
+def _drops_in_loop(trace: Trace) -> bool:
+    dropped = (arrow for arrow in arrows_of(trace) if arrow.outcome in (MessageOutcome.DROPPED, MessageOutcome.LOST))
+    return trace.loop_start is not None and any((arrow.end or 0) > trace.loop_start for arrow in dropped)
 
 
 def _has_mentioned_faults(model: Any) -> bool:

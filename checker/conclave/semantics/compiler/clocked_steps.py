@@ -96,9 +96,41 @@ class ClockedSteps:
         if (network := self._clock.stalled_by(rule)) is not None:
             context.guard(self._has_message(context, network, indices_of(arguments)))
             context.guard(terms.not_(self._has_due_timer(context)))
+        if (network := self._clock.released_by(rule)) is not None:
+            stall = self._cell(self._clock.links[network].stall, indices_of(arguments))
+            context.guard(terms.truth(context.current(stall)))
+            context.put(stall, self._zero)
+        if rule.at_head is not None:
+            self._hit_queued(context, rule, arguments)
         timer = self._clock.timer_of(rule, arguments)
         if timer is not None and rule.expiry is not None:
             context.guard(self._expires(context, timer, rule.expiry))
+
+    def _hit_queued(self, context: Context, rule: Rule, arguments: Sequence[Argument]) -> None:
+        """Lose or duplicate a message behind the head of its link."""
+        assert rule.at_head is not None and rule.at_head.network is not None
+        terms = self._terms
+        network = rule.at_head.network
+        links = self._model.networks[network]
+        link = indices_of(arguments[1::-1])
+        behind = arguments[2].value
+        queue = self._old(context, network, link)
+        place = terms.sub(terms.length(queue), terms.int(behind + 1))
+        context.guard(terms.lt(self._zero, place))
+        if rule.counter is not None:
+            context.guard(terms.truth(self._old(context, rule.counter, ())))
+
+        is_copied = rule.at_head.action is RuleAction.DUPLICATE
+        if is_copied and links.is_open:
+            context.check_capacity(queue, "the link is full", None)
+        elif is_copied:
+            context.guard(terms.lt(terms.length(queue), terms.int(links.capacity)))
+        context.put(self._cell(network, link), terms.edit_at(queue, terms.narrow(place, 1, place.high), is_copied))
+        for name in self._clock.links[network].older:
+            older = self._old(context, name, link)
+            context.put(
+                self._cell(name, link), terms.add(older, terms.int(1 if is_copied else -1)), terms.lt(place, older)
+            )
 
     def end(
         self, context: Context, rule: Rule, arguments: Sequence[Argument], message: Expr | None, step: Hashable
@@ -349,8 +381,6 @@ class ClockedSteps:
         stall = self._cell(links.stall, link)
         if rule.action is RuleAction.METHOD:
             context.put(stall, self._zero)
-        elif rule.action is RuleAction.LOSE:
-            context.put(stall, self._zero, terms.not_(self._has_message(context, rule.network, link)))
 
         is_copied = rule.action is RuleAction.DUPLICATE
         for name in links.older:

@@ -22,6 +22,7 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.model_state import plain_value, sent_messages
 from conclave.language.data.types import Plain
 from conclave.language.election import lacks_leader
+from conclave.language.faults.queued_faults import after_fault
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED
@@ -137,7 +138,7 @@ class ClockedSteps:
             return before.duration_error(expired)
         if rule.timing is Pace.TICK:
             self._pass_time(before, after, ticks)
-        self._update_link(after, rule, step)
+        self._update_link(before, after, rule, step)
         for timer in self.clock.timers.values():
             self._update_timer(before, after, timer, has_expired=timer is expired)
         if expired is not None and rule.expiry is not Expiry.EARLY and before.is_random(expired):
@@ -163,6 +164,8 @@ class ClockedSteps:
             return now.expiry(timer) is rule.expiry
         if rule.timing is Pace.TICK:
             return not now.due_ends and not now.has_due_timer
+        if (network := self.clock.released_by(rule)) is not None:
+            return bool(now.read(self.clock.links[network].stall, indices_of(step.arguments)))
 
         network = self.clock.stalled_by(rule)
         if network is None:
@@ -190,26 +193,30 @@ class ClockedSteps:
             for link, ages in before.ages(network) if links.ages else ():
                 after.write(links.ages, link, tuple(min(age + ticks, self.clock.latency) for age in ages))
 
-    def _update_link(self, after: "Moment", rule: Rule, step: Step) -> None:
+    def _update_link(self, before: "Moment", after: "Moment", rule: Rule, step: Step) -> None:
         if (network := self.clock.stalled_by(rule)) is not None:
             after.write(self.clock.links[network].stall, indices_of(step.arguments), self.clock.longest_stall)
+        if (network := self.clock.released_by(rule)) is not None:
+            after.write(self.clock.links[network].stall, indices_of(step.arguments), 0)
+        is_queued = rule.at_head is not None
+        rule = rule.at_head or rule
         if rule.network is None or rule.network not in self.clock.links:
             return
 
         target, source, message = step.arguments[:3]
         link = indices_of((source, target))
         links = self.clock.links[rule.network]
-        if rule.action is RuleAction.METHOD or not after.read(rule.network, link):
+        if rule.action is RuleAction.METHOD:
             after.write(links.stall, link, 0)
 
         # Of equal messages, the step is about the oldest. That leaves the others the most time.
+        place = len(before.read(rule.network, link)) - 1 - step.arguments[2].value if is_queued else 0
         is_copied = rule.action is RuleAction.DUPLICATE
         if links.ages:
-            ages = after.read(links.ages, link)
-            after.write(links.ages, link, (*ages[:1], *ages) if is_copied else ages[1:])
+            after.write(links.ages, link, after_fault(after.read(links.ages, link), place, rule.action))
         for name in links.older:
             older = after.read(name, link)
-            if isinstance(older, int) and older > 0:
+            if isinstance(older, int) and older > place:
                 capacity = self.model.networks[rule.network].capacity
                 after.write(name, link, min(older + 1, capacity) if is_copied else older - 1)
             elif isinstance(older, tuple) and message.value in older:

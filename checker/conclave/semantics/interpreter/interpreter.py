@@ -18,6 +18,7 @@ from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
 from conclave.language.faults.partial_sends import last_sent_variables
+from conclave.language.faults.queued_faults import after_fault
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Pace
@@ -247,19 +248,27 @@ class Interpreter:
         if self._has_partial_sends:
             partial_sends.begin_step(model, rule, step)
         arguments = [argument.value for argument in step.arguments]
+        if rule.at_head is not None:
+            target, source, behind = arguments
+            view = getattr(model, str(rule.at_head.network)).queue(source, target)
+            if len(view) <= behind + 1:
+                raise Disabled
+            self._execute_link_fault(rule.at_head, view, len(view) - 1 - behind)
+            return
         if rule.network is not None:
             target, source, message = arguments[:3]
             links = model.networks[rule.network]
             view = getattr(model, rule.network).queue(source, target)
-            if not view or message not in view.plain:
+            if message not in (view.plain[:1] if links.order is Order.FIFO else view.plain):
                 raise Disabled
             if rule.action is not RuleAction.METHOD:
-                self._execute_link_fault(rule, view, links, message)
+                self._execute_link_fault(rule, view, view.plain.index(message))
                 return
             if not model.is_up(target) or (rule.receivers is not None and target not in rule.receivers):
                 raise Disabled
             if not links.is_monotonic:  # a monotonic link keeps the message, which may arrive again
-                _remove_message(view, links, message)
+                place = view.plain.index(message)
+                view.place().write(view.plain[:place] + view.plain[place + 1 :])
         elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
         may_be_suspended = rule.is_node_step and not self._ignores_pauses
@@ -278,7 +287,8 @@ class Interpreter:
         rule.function(model, *values)
         setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
 
-    def _execute_link_fault(self, rule: Rule, view: Any, links: Any, message: Plain) -> None:
+    def _execute_link_fault(self, rule: Rule, view: Any, place: int) -> None:
+        links: Any = self.model.networks[str(rule.network)]
         if rule.action is RuleAction.LOSE:
             budget = links.losses
             fault = "losses"
@@ -292,17 +302,11 @@ class Interpreter:
                 raise Disabled
             setattr(self.model, name, remaining - 1)
 
-        if rule.action is RuleAction.LOSE:
-            _remove_message(view, links, message)
-            return
-        if len(view) >= links.capacity:
+        if rule.action is RuleAction.DUPLICATE and len(view) >= links.capacity:
             if links.is_open:
                 raise links.link.overflow(len(view) + 1)
             raise Disabled
-        if links.order is Order.FIFO:
-            view.place().write((message, *view.plain))
-        else:
-            view.place().write(view.type.canonical((*view.plain, message)))
+        view.place().write(after_fault(view.plain, place, rule.action))
 
 
 def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
@@ -318,13 +322,6 @@ def _is_suspended(model: Any, node: Plain, may_hang: bool) -> bool:
     if hasattr(type(model), "is_paused") and model.is_paused(node):
         return True
     return may_hang and hasattr(type(model), "is_hung") and bool(model.is_hung(node))
-
-
-def _remove_message(view: Any, links: Any, message: Plain) -> None:
-    k = view.plain.index(message)
-    if links.order is Order.FIFO and k != 0:
-        raise Disabled
-    view.place().write(view.plain[:k] + view.plain[k + 1 :])
 
 
 def as_model_error(error: Exception) -> ModelFault:

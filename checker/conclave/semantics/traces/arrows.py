@@ -55,6 +55,10 @@ def arrows_of(trace: Trace) -> tuple[Arrow, ...]:
     for step in trace.steps:
         if step.received is not None:
             _consume(step, arrows, in_transit)
+        elif step.rule.at_head is not None:
+            target, source, behind = (argument.value for argument in step.step.arguments)
+            link = in_transit[str(step.rule.at_head.network), source, target]
+            _end_or_copy(step, arrows, link, len(link) - 1 - behind)
         for message in step.sent:
             if message.vanished:
                 arrows.append(Arrow(message, step.number, step.number, MessageOutcome.VANISHED))
@@ -87,14 +91,19 @@ def _consume(step: TraceStep, arrows: list[Arrow], in_transit: _InTransit) -> No
         else:
             arrows[pending] = replace(arrows[pending], end=step.number, outcome=MessageOutcome.RECEIVED)
         return
+    _end_or_copy(step, arrows, link, first)
 
-    if step.rule.action is RuleAction.DUPLICATE:
-        link.insert(first + 1, len(arrows))
+
+def _end_or_copy(step: TraceStep, arrows: list[Arrow], link: list[int], place: int) -> None:
+    action = (step.rule.at_head or step.rule).action
+    arrow = link[place]
+    if action is RuleAction.DUPLICATE:
+        link.insert(place + 1, len(arrows))
         arrows.append(replace(arrows[arrow], duplicated_at=step.number))
         return
-    outcome = MessageOutcome.LOST if step.rule.action is RuleAction.LOSE else MessageOutcome.RECEIVED
+    outcome = MessageOutcome.LOST if action is RuleAction.LOSE else MessageOutcome.RECEIVED
     arrows[arrow] = replace(arrows[arrow], end=step.number, outcome=outcome)
-    del link[first]
+    del link[place]
 
 
 def _reconcile(model: Model, state: State, arrows: list[Arrow], in_transit: _InTransit, number: int) -> None:

@@ -497,7 +497,10 @@ class Terms:
         return self._make(Op.POP, Sort.FIFO, (queue,), self.shape(queue), 0, 0)
 
     def without(self, queue: Expr, index: Expr) -> Expr:
-        """Return the queue without its element at ``index``. The result is unspecified if there is none."""
+        return self.edit_at(queue, index, is_doubled=False)
+
+    def edit_at(self, queue: Expr, index: Expr, is_doubled: builtins.bool) -> Expr:
+        """Remove the element at ``index``, or have it twice. The result is unspecified if there is none."""
         _, capacity = self.shape(queue)
         suffixes = [queue]
         for _ in range(min(capacity, index.high + 1)):
@@ -506,8 +509,10 @@ class Terms:
         # Drop the elements up to the index, and put those before it back at the head.
         expr = suffixes[-1]
         for k in range(len(suffixes) - 2, -1, -1):
-            is_removed = self.eq(index, self.int(k))
-            expr = self.ite(is_removed, suffixes[k + 1], self.prepend(expr, self.item(queue, self.int(k))))
+            is_meant = self.eq(index, self.int(k))
+            item = self.item(queue, self.int(k))
+            rest = self.prepend(suffixes[k], item) if is_doubled else suffixes[k + 1]
+            expr = self.ite(is_meant, rest, self.prepend(expr, item))
         return expr
 
     def length(self, queue: Expr) -> Expr:

@@ -11,7 +11,7 @@ from itertools import pairwise
 
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
-from conclave.language.timeouts.expansion import slow_link
+from conclave.language.timeouts.expansion import slow_link, stall_ends
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import format_content, format_step, node_name, partition_sides, printable
@@ -165,9 +165,9 @@ def box_text(step: TraceStep, max_chars: int) -> str:
 
     The rule name is truncated first.
     """
-    implied = (0, 1, 2) if step.received is not None else (step.rule.subject,)
+    implied = (0, 1, 2) if step.received is not None or step.rule.at_head else (step.rule.subject,)
     args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
-    if step.rule.function is slow_link:
+    if step.rule.function in (slow_link, stall_ends):
         args = f"from {args}"
     if not args:
         return truncate(printable(step.step.rule), max_chars)

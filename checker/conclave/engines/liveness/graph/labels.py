@@ -28,6 +28,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.steps import Argument
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
 from conclave.semantics.transitions.substitution import substitute
@@ -111,10 +112,11 @@ class Labels:
         groups: dict[tuple[Any, ...], int] = {}
         kinds: list[Fairness] = []
         group_of_label: Int32Array = np.full(self.count, -1, np.int32)
+        not_due = not_due_code(self.system)
 
         for index, label, message, block in self.entries():
             rule = self.system.rules[block.rule]
-            if not rule.is_fair:
+            if not rule.is_fair or message == not_due:
                 continue
             key = self._choice_key(block, label, message)
 
@@ -267,6 +269,39 @@ def is_tick(rule: Rule) -> bool:
     return rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT
 
 
+def not_due_code(system: TransitionSystem) -> int:
+    """Return a code that no message has. It marks the transitions of ``early_receipts``."""
+    return 1 << max((links.carries.bits for links in system.model.networks.values()), default=0)
+
+
+def early_receipts(system: TransitionSystem) -> dict[int, Expr]:
+    """Return, by instance, the condition that its fairness group has only messages that are not due yet.
+
+    A link whose head waits for its only handler is left out, since that message becomes due in the end.
+    """
+    timing = timing_of(system.model)
+    if not timing.latency:
+        return {}
+    from conclave.semantics.interpreter.clocked_steps import has_stalled_link
+
+    terms = system.terms
+    steps = [(system.rules[step.rule], step) for step in system.instances]
+    other_guards = defaultdict(list)
+    for rule, step in steps:
+        if not timing.is_fair_only_if_due(rule) and (group := rule.fairness_group(step.arguments)):
+            other_guards[group].append(step.guard)
+    can_tick = terms.or_(*(step.guard for rule, step in steps if is_tick(rule)))
+    is_stalled = system.compile_predicate("a link stalls", has_stalled_link).value
+
+    unstable = {None, *queues_with_unstable_head(system)}  # an unordered link has no head
+    conditions = {}
+    for k, (rule, step) in enumerate(steps):
+        group = rule.fairness_group(step.arguments)
+        if timing.is_fair_only_if_due(rule) and (group or system.block_of(step.label).queue in unstable):
+            conditions[k] = terms.and_(can_tick, terms.not_(terms.or_(is_stalled, *other_guards[group])))
+    return conditions
+
+
 def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
     """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by its only handler.
 
@@ -274,7 +309,8 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
     """
     model = system.model
     links = {block.queue for block in system.blocks if block.queue is not None}
-    methods = (step for step in system.instances if system.rules[step.rule].action is RuleAction.METHOD)
+    own = {k for k, rule in enumerate(system.rules) if rule.action is RuleAction.METHOD and not rule.at_head}
+    methods = (step for step in system.instances if step.rule in own)
     assigned = {system.cells[cell].variable for step in methods for cell in step.updates}
     unstable: set[int] = set()
     for instance in system.instances:
@@ -284,8 +320,8 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
             assert rule.network is not None
             if model.networks[rule.network].losses != UNLIMITED and f"{rule.network}_losses_left" not in assigned:
                 continue  # finitely many losses replace the head only finitely often
-        if rule.action is RuleAction.DUPLICATE:
-            continue  # the copy equals the head
+        if rule.action is RuleAction.DUPLICATE or rule.at_head:
+            continue  # the head stays, or its copy equals it
 
         unstable.update(
             cell

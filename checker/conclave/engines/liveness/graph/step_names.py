@@ -46,8 +46,9 @@ def parse_step_names(model: Model, text: str) -> tuple[StepName, ...]:
     encode.
     """
     names = [_parse_name(model, part.strip()) for part in text.split(OR)]
-    timeouts = [rule for rule in model.rules if rule.name != rule.method]  # their name stands for each way to expire
-    return (*names, *(replace(name, rule=rule.name) for name in names for rule in timeouts if rule.method == name.rule))
+    # The name of a timeout stands for each way to expire, and that of a link's fault for each place in the link.
+    forms = [(rule.name, (rule.at_head or rule).method) for rule in model.rules]
+    return (*names, *(replace(name, rule=form) for name in names for form, main in forms if form != main == name.rule))
 
 
 def matches_step_name(model: Model, text: str, rule: str, arguments: Sequence[Argument]) -> bool:

@@ -7,7 +7,7 @@ from functools import cached_property
 import numpy as np
 
 from conclave.engines.liveness.graph.csr import Int32Array, Int64Array
-from conclave.engines.liveness.graph.labels import Labels
+from conclave.engines.liveness.graph.labels import Labels, not_due_code
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.engines.search.symmetry.group import Permutation
 from conclave.engines.search.symmetry.proof import SymmetryProver
@@ -41,7 +41,7 @@ class LabelSymmetry:
         images = self._close(steps)
 
         used, heads = np.array([*images], np.uint32).reshape(-1, 2).T
-        self.labels = Labels(system, used, heads if split_queues else None, occurring.beyond)
+        self.labels = Labels(system, used, heads if split_queues or occurring.dense else None, occurring.beyond)
         number_of = dict(zip(images, self.labels.of_transitions.tolist(), strict=True))
         self.images = {permutation: np.arange(self.labels.steps) for permutation in prover.proved}
         for k, image in enumerate(self.images.values()):
@@ -97,11 +97,11 @@ class LabelSymmetry:
         is_split = source.queue in self._split_queues
         if is_split != (target.queue in self._split_queues):
             raise NeedsFullGraph
-        if is_split:
+        if is_split and head != not_due_code(system):
             return target.first, self._message(source, head, renaming)
         if source.count > 1:
-            return target.first + self._message(source, label - source.first, renaming), 0
-        return target.first, 0
+            return target.first + self._message(source, label - source.first, renaming), head
+        return target.first, head
 
     def _message(self, block: LabelBlock, code: int, renaming: Renaming) -> int:
         declared, carried = message_types(self._system, block.first)
