@@ -16,6 +16,7 @@ from functools import reduce
 from operator import or_
 
 from conclave.base.errors import ModelMistake
+from conclave.language.data.sizes import size_overrides
 from conclave.language.election import (
     Election,
     can_hear,
@@ -54,6 +55,9 @@ from conclave.language.rules import RuleKind
 Goal = Callable[..., bool]
 
 CAN_ELECT = Atom("can elect", if_never="no leader can ever be elected")
+
+LASTING_LEADER = "lasting leader"
+"""Name of the size that marks a copy of a model in which leaders may not take turns."""
 
 ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", "no dead end")
 """The properties that read ``leader_of``. Of these, only ``recovery`` can do without it."""
@@ -203,10 +207,18 @@ def recovery(m: Election) -> Formula | LeftOut:
     assumed to stop, wrong suspicions too. If nodes may crash and no leader ever does, the property holds vacuously.
     So it does if no leader can be elected in any run that has lost one.
     """
-    if takes_turns(m):
+    if takes_turns(m) and LASTING_LEADER not in size_overrides(m):
         return recurs(m, one_leads_alone)
     goal, _ = goals_of_recovery(m)
     return lasts_for_one_node(m, goal)
+
+
+def takes_turns_by_default(m: object) -> bool:
+    """Recovery has its weaker form only because the model defines neither ``leader_of`` nor ``takes_turns``."""
+    if not isinstance(m, Election):
+        return False
+    is_stated = m.__has_takes_turns__ and type(m).takes_turns is not Election.takes_turns
+    return not is_stated and takes_turns(m)
 
 
 def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
@@ -232,6 +244,8 @@ def lasts_for_one_node(m: Election, goal: Goal) -> Formula | LeftOut:
 
 def goals_of_recovery(m: Election) -> tuple[Goal, Goal]:
     """Return what has to last, as a predicate of one leader and as that of any."""
+    if type(m).leader_of is Election.leader_of:
+        return leads_alone, one_leads_alone
     if has_lasting_cuts(m) and leads_over_links(m):
         return established_alone, one_is_established_alone
     return recovered_with, recovered
@@ -257,7 +271,11 @@ def established_alone(m: Election, leader: int) -> bool:
 
 
 def one_leads_alone(m: Election) -> bool:
-    return any(leads(m, leader) and has_no_rival(m, leader) for leader in m.Node)
+    return any(leads_alone(m, leader) for leader in m.Node)
+
+
+def leads_alone(m: Election, leader: int) -> bool:
+    return leads(m, leader) and has_no_rival(m, leader)
 
 
 def has_no_rival(m: Election, leader: int) -> bool:
@@ -276,6 +294,8 @@ def describe_missing_occasion(m: Election) -> str:
 def describe_missing_recovery(m: Election) -> str:
     if takes_turns(m):
         return "no node leads again without a rival"
+    if type(m).leader_of is Election.leader_of:
+        return "no node permanently leads without a rival"
     if has_lasting_cuts(m):
         return "no node permanently leads those that can hear it (a majority, if any node has one in reach)"
     return "the live nodes do not agree on one live leader permanently"

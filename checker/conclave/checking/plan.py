@@ -22,12 +22,14 @@ from conclave.checking.beyond.revision import beyond_horizon, start_first_walks,
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
+from conclave.checking.further.changing_leaders import changing_leaders
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
 from conclave.checking.timing.urgency import has_clock
+from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
@@ -113,6 +115,9 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
 
         if check.result.bounded or request.wider > 1:
             _widen(check, run_check)
+        if not is_widened(request.model):
+            with asking("changing leaders"):
+                check.result = decide(check.result, changing_leaders(check))
     if not any(verdict.certificate for verdict in as_given.verdicts):
         return check.result
     from conclave.checking.verdicts.certificates import without_overturned_certificates

@@ -146,7 +146,7 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
-    for model in chain(_counted_copies(check), [check.result.model]):
+    for model in chain(counted_copies(check), [check.result.model]):
         with suppress(ModelMistake, UsageError):  # the copy may be refused, and a Timer allows no finer tick
             has_zones = prefers_zones and _allows_zones(check, model, names)
             tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
@@ -154,7 +154,7 @@ def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | 
     return None
 
 
-def _counted_copies(check: Check) -> Iterator[Model]:
+def counted_copies(check: Check) -> Iterator[Model]:
     """A ``within`` ends split votes early, and counters do not."""
     result = check.result
     has_bound = any(limit.kind is LimitKind.WITHIN for verdict in result.verdicts for limit in verdict.limits)

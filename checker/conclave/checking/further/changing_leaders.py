@@ -1,0 +1,35 @@
+"""Without ``leader_of``, recovery lets leaders take turns. Says if they do, unless the model has ``takes_turns``."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from conclave.checking.asking.search import Check
+from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
+from conclave.language.data.sizes import resized
+from conclave.language.rules import Pace
+from conclave.semantics.traces.trace_text import join_with_and
+from conclave.specs.election import LASTING_LEADER, takes_turns_by_default
+
+_MAX_STATES = 2_000_000
+"""Some seconds. No verdict depends on the answer."""
+
+
+def changing_leaders(check: Check) -> Iterator[Evidence]:
+    proof = next((proof for proof in check.proofs if proof.property == "recovery"), None)
+    if proof is None or not takes_turns_by_default(check.result.model):
+        return
+    from conclave.checking.further.near_ties import counted_copies
+
+    model = next(counted_copies(check), check.result.model)  # a bound on the terms would end the changes
+    found = check.explore(resized(model, {LASTING_LEADER: 1}), [proof.property], _MAX_STATES)
+    if found.interrupted:
+        yield CutShort(is_interrupted=True)
+    lasting = found.verdict(proof.property)
+    if proof.property in found.violated and lasting.trace is not None:
+        loop = lasting.trace.steps[lasting.trace.loop_start :]
+        names = sorted({step.rule.method for step in loop if step.rule.timing is not Pace.TICK})
+        reason = f"the leader may change forever, by {join_with_and(names)}"
+        yield Answer(replace(proof, reason=reason, is_beside_explorer=False), Carries.PROOFS)
+        yield "to make endless changes of the leader a violation, and see the run, let takes_turns() return False"
+    elif not lasting.is_proof:
+        yield "whether one leader stays is unknown; to check that, let takes_turns() return False"
