@@ -91,7 +91,13 @@ def name_repeated_durations(result: Run, verdict: Verdict, trace: Trace) -> Iter
         return
     run = TimedRun(trace)
     expiries = run.random_expiries()
-    if len({step.actor for step in expiries}) > 1 and run.reaches_leader():
+    drawn = [name for name, timeout in timing_of(trace.model).timeouts.items() if timeout.can_tie]
+    if drawn and verdict.property in ("termination", "recovery") and run.needs_bad_luck():
+        yield Suggestion(
+            f"the loop repeats the same durations of {join_with_and(drawn)} forever, which has probability 0: other "
+            "random durations elect a leader from there. random=True rules out only endless ties, not all bad luck"
+        )
+    elif len({step.actor for step in expiries}) > 1 and run.reaches_leader():
         names = join_with_and(sorted({step.rule.method for step in expiries}))
         escape = "" if most_lasting_leaders(trace) else ", and another run from there elects a leader"
         yield Suggestion(

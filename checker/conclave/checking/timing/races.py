@@ -17,8 +17,10 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
 from conclave.language.model import State
+from conclave.language.rules import Pace
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
+from conclave.language.timeouts.waits import has_waits, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.results.outage import TIME_LIMIT
@@ -28,6 +30,8 @@ from conclave.semantics.traces.trace_text import node_name
 
 _SAMPLED_RUNS = 4
 _SAMPLED_STEPS = 40
+_LUCKY_STEPS = 120
+_SHARE_OF_SHORT_DRAWS = 0.25
 
 
 def describe_race(trace: Trace, name: str, needs_late_steps: bool) -> str:
@@ -135,6 +139,42 @@ class TimedRun:
         start = self._loop[0].before
         runs = (run_without_faults(self._interpreter, start, Random(seed)) for seed in range(_SAMPLED_RUNS))
         return any(self._leaders(state) for run in runs for state, _ in islice(run, _SAMPLED_STEPS))
+
+    def needs_bad_luck(self) -> bool:
+        """Return whether the durations of the loop elect no single leader, but other draws of the random ones do."""
+        if any(len(self._leaders(step.before)) == 1 for step in self._loop):
+            return False
+        return any(map(self._elects, self._clock.timers.values())) and not self._elects(None)
+
+    def _elects(self, favored: RuleTimer | None) -> bool:
+        """Go on from the loop while chance favors a timer. Other durations are those of the loop, or the longest."""
+        usual = {timer: self._moment(step.before).waited(timer) for step, timer in self._expiries}
+        rules = {r.name: r for r in self._model.rules if (r.is_fair or r.expiry) and r.timing is not Pace.TICK}
+        random = Random(0)
+        is_short: dict[RuleTimer, bool] = {}
+        state: State | None = self._loop[0].before
+        for _ in range(len(self._loop) + _LUCKY_STEPS):
+            if state is None or len(self._leaders(state)) == 1:
+                return state is not None
+            now = self._moment(state)
+            left: dict[RuleTimer | None, int] = {}
+            for timer in filter(now.runs, self._clock.timers.values()):
+                shortest, longest = now.duration(timer)
+                if now.waited(timer) == 0:  # with equal durations, the others would keep their distances
+                    is_short[timer] = random.random() < _SHARE_OF_SHORT_DRAWS
+                drawn = shortest if timer is favored or is_short.get(timer) else longest
+                duration = drawn if favored and now.is_random(timer) else usual.get(timer, longest)
+                left[timer] = min(max(duration, shortest), longest) - now.waited(timer)
+
+            enabled = (outcome.step for outcome in self._interpreter.outcomes(state, rules))
+            timers = {step: self._clock.timer_of(rules[step.rule], step.arguments) for step in enabled}
+            due = [step for step in timers if left.get(timers[step], 0) <= 0]
+            # A timer that never expires in the loop loses a dead heat, which chance does not decide.
+            due.sort(key=lambda step: (timers[step] is not None, timers[step] not in usual))
+            delay = min((ticks for ticks in left.values() if ticks > 0 and has_waits(self._model)), default=1)
+            outcome = self._interpreter.perform(state, due[0] if due else wait(self._model, delay))
+            state = None if outcome is None else outcome.state
+        return False
 
     def ranges_against_ties(self) -> dict[str, tuple[int, int]]:
         """Return a range wider than the latency for each timeout whose ties chance does not end."""
