@@ -47,7 +47,7 @@ def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
         return Failover(0, is_exact)
 
     # Ticks are left out while no timer runs, but time passes all the same until a plain rule is taken.
-    is_idle = is_leaderless & ~runs.graph.origins(runs.transitions_of(lambda rule: _keeps_time(clock, rule)))
+    is_idle = is_leaderless & ~runs.graph.origins(runs.transitions_of(lambda rule: keeps_time(clock, rule)))
     if is_idle.any():
         trace = with_waits(runs.exploration.trace(int(np.argmax(is_idle))))
         return Failover(None, True, replace(trace, remark="No timer runs, so any time may pass before the next step."))
@@ -70,7 +70,7 @@ def longest_failover(runs: RunGraph, clock: Timing) -> Failover:
     raise ReplayError(f"a run that is to be without a leader for {longest.value} ticks is so for {counted}")
 
 
-def _keeps_time(clock: Timing, rule: Rule) -> bool:
+def keeps_time(clock: Timing, rule: Rule) -> bool:
     """Return whether a step is a tick, or one for which ticks may wait."""
     if rule in HORIZONS:
         return rule is HORIZONS[0]

@@ -15,10 +15,13 @@ from conclave.engines.zones.kernels_locations import (
     edge_of,
     find_labels,
     scratch_matrix,
+    step_back,
 )
 from conclave.engines.zones.kernels_matrix import (
+    UNBOUNDED,
     Location,
     absorb_zone,
+    constrain,
     copy_matrix,
     gather_clocks,
     intersect,
@@ -129,6 +132,18 @@ def take_over(zones: ZoneSet, new: Zone) -> bool:
     return has_grown
 
 
+@inline
+def new_zone(zones: ZoneSet, location: Location, matrix: Ints) -> int:
+    zone = Zone(allocate(zones.space, Zone.bytes + 4 * location.clocks * location.clocks))
+    copy_matrix(matrix, matrix_of(int(zone)), location.clocks)
+    zone.location = location
+    zone.older = zones.newest[location.number]
+    zone.next_stored = zone.older
+    zones.newest[location.number] = int(zone)
+    zones.stored += 1
+    return int(zone)
+
+
 @export
 def add_zone(zones: ZoneSet, location: Location, matrix: Ints, edge: int, level: int) -> int:
     """Add the valuations of a matrix, and those after a delay."""
@@ -138,15 +153,9 @@ def add_zone(zones: ZoneSet, location: Location, matrix: Ints, edge: int, level:
         return 0
 
     size = location.clocks
-    zone = Zone(allocate(zones.space, Zone.bytes + 4 * size * size))
-    copy_matrix(matrix, matrix_of(int(zone)), size)
-    zone.location = location
+    zone = Zone(new_zone(zones, location, matrix))
     zone.edge = edge
     zone.level = min(level, LEVELS - 1)
-    zone.older = zones.newest[location.number]
-    zone.next_stored = zone.older
-    zones.newest[location.number] = int(zone)
-    zones.stored += 1
     may_grow = zones.is_exact == 0
     while may_grow:
         may_grow = take_over(zones, zone)
@@ -298,3 +307,80 @@ def first_zone_in(zones: ZoneSet, location: Location, wanted: Ints) -> int:
             found = zone
         zone = Zone(zone).older
     return found
+
+
+@kernel
+def is_in_one(zones: ZoneSet, location: Location, matrix: Ints) -> bool:
+    zone = zones.newest[location.number]
+    k = 0
+    while zone != 0 and k < location.clocks * location.clocks:
+        if matrix[k] > matrix_of(zone)[k]:
+            zone = Zone(zone).older
+            k = 0
+        else:
+            k += 1
+    return zone != 0
+
+
+@export
+def is_in_union(zones: ZoneSet, location: Location, matrix: Ints, stack: Ints) -> int:
+    """Return whether each valuation is in some zone of the location. The matrix loses some of those that are."""
+    size = location.clocks
+    if is_in_one(zones, location, matrix):
+        return 1
+    zone = first_zone_in(zones, location, matrix)
+    if zone == 0:
+        return 0
+    for i in range(size):
+        for j in range(size):
+            bound = matrix_of(zone)[i * size + j]
+            if bound < matrix[i * size + j]:
+                copy_matrix(matrix, stack, size)
+                constrain(stack, size, j, i, -bound - 1)
+                if is_in_union(zones, location, stack, Ints(int(stack) + 4 * size * size)) == 0:
+                    return 0
+                constrain(matrix, size, i, j, bound)
+    return 1
+
+
+@kernel
+def add_way_out(zones: ZoneSet, edge: Edge, slot: int, later: int, stack: Ints) -> None:
+    """Add the valuations that take an edge within the limit, when the timer in a slot is due, and into a later zone."""
+    location = edge.source
+    size = location.clocks
+    matrix = scratch_matrix(zones.space, 1)
+    for i in range(size):
+        deadline = location.longest[i]
+        for j in range(size):
+            matrix[i * size + j] = UNBOUNDED if location.longest[j] == UNBOUNDED else deadline
+        matrix[i * size + i] = 0
+    constrain(matrix, size, 1, 0, zones.outage_limit)
+    apply_guard(zones.space, location, edge.label, matrix)
+    for clock in range(max(location.first[slot], 2), location.first[slot + 1]):  # the outage has no deadline
+        constrain(matrix, size, 0, clock, -location.longest[clock])
+    if later != 0 and step_back(zones.space, edge, matrix_of(later), matrix, 0) == 0:
+        return
+    if zones.space.obstacle != 0 or is_in_one(zones, location, matrix):
+        return
+
+    for j in range(1, size * (1 - location.is_urgent)):  # a delay meets the lower bounds
+        matrix[j] = UNBOUNDED
+    new_zone(zones, location, matrix)
+    for k in range(location.symmetries):
+        gather_clocks(matrix, size, Bytes(location.renamed + k * size), stack, size)
+        if not is_in_one(zones, location, stack):
+            new_zone(zones, location, stack)
+
+
+@export
+def add_ways_out(zones: ZoneSet, edges: Longs, count: int, slots: Longs, since: int, stack: Ints) -> int:
+    """Go back over each edge, from outside the region and from the zones at the address ``since`` or beyond."""
+    for k in range(count):
+        edge = Edge(edges[k])
+        if zones.is_excluded[edge.orbit] != 0:
+            add_way_out(zones, edge, slots[edge.label], 0, stack)
+        later = zones.newest[edge.target.number]
+        while later >= since:
+            add_way_out(zones, edge, slots[edge.label], later, stack)
+            later = Zone(later).older
+    return count

@@ -7,16 +7,18 @@ from dataclasses import replace
 
 import numpy as np
 
-from conclave.checking.verdicts.failover import final_ticks
+from conclave.checking.verdicts.failover import final_ticks, keeps_time
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray
-from conclave.engines.zones.automaton import Kind
+from conclave.engines.search.memory.allocation import reserve
+from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.concrete import run_of
 from conclave.engines.zones.graph import ZoneGraph
-from conclave.engines.zones.kernels_matrix import UNBOUNDED
+from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
+from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.loops import LoopQuery
 from conclave.engines.zones.schedule import schedule_to, stay_in
-from conclave.engines.zones.search import ZoneSearch, has_outage, initial_locations
+from conclave.engines.zones.search import BATCH, ZoneSearch, has_outage, initial_locations
 from conclave.engines.zones.space import Undecided
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
@@ -36,6 +38,7 @@ class Outages:
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         self.untied = self._goes_on & ~self._ties
         self.is_leaderless = has_outage(space, zones.locations)
+        self._is_cut_off = zones.enabling(self._goes_on & space.labels_of(lambda move: not move.has_target))
 
     def lasting(self, ticks: int) -> Trace | None:
         """Return a run whose last outage lasts so long without a tie."""
@@ -59,8 +62,44 @@ class Outages:
         longest = search.fields.longest_outage
         if longest == _MAX_OUTAGE:
             raise Undecided(f"an outage lasts for more than {_MAX_OUTAGE} ticks")
+        if excludes_ties and ONLY_UNTIED not in size_overrides(self._model) and self.have_forced_ties(longest):
+            return Failover(None, is_exact, has_forced_ties=True)
         worst = self._longest_run(search) if longest else None
         return Failover(longest * timing.resolution, is_exact, worst, excludes_ties)
+
+    def have_forced_ties(self, longest: int) -> bool:
+        """Return whether an outage gets, without a tie, to a moment from which it needs longer than this to end."""
+        space = self._space
+        zones = self._zones
+        is_open = self.is_leaderless & ~self._is_cut_off
+        is_due = space.labels_of(lambda move: keeps_time(space.automaton.timing, move.rule))
+        # An expiry that waits for its rivals adds nothing to the tie, which is the same step without that wait.
+        is_due &= ~space.labels_of(lambda move: any(bound.ticks.low > 0 for bound in move.bounds[1:]))
+        edges = np.unique(zones.edges[is_open[zones.sources] & zones.graph.labeled(is_due)])
+        edges = edges[::-1].copy()  # the newest first, so that one round goes back many steps
+        slots = np.array([*map(self._slowest_slot, space.automaton.moves)])
+        stack = reserve(space.max_locations * Location.bytes, np.uint8)  # a matrix for each zone that there can be
+        untied = ZoneGraph(self._search(self.untied, 0))  # with this limit, the time counts from each moment
+        asked = np.isin(untied.locations, zones.locations[is_open])
+        late = np.column_stack((untied.locations, untied.zones + Zone.bytes))[asked].tolist()
+
+        timely = ZoneSearch(space, region=zones.region(is_open), outage_limit=longest)
+        since = 1
+        while late and since < (end := space.fields.free):
+            for batch in np.array_split(edges, edges.size // BATCH + 1):
+                space.kernels.add_ways_out(timely.fields, batch, batch.size, slots, since, stack)
+                timely.finished()  # it raises if the time or the memory has run out
+            since = end
+            while late and space.kernels.is_in_union(timely.fields, *late[-1], stack):
+                late.pop()
+        return bool(late)
+
+    def _slowest_slot(self, move: Move) -> int:
+        """Return the slot of the timer if it takes its longest duration, since chance has no say in it; or else 0."""
+        automaton = self._space.automaton
+        is_drawn = move.rule.method in automaton.timing.random_timeouts(self._model.rules)
+        is_slow = move.rule.expiry is not None and move.bounds and not is_drawn
+        return automaton.clocks.slots.index(move.bounds[0].slot) if is_slow else 0
 
     def _deciding_search(self) -> tuple[ZoneSearch, bool]:
         """Leave the ties out if an outage can repeat them, or they add whole rounds until a bound ends it."""
@@ -72,7 +111,7 @@ class Outages:
             return self._search(self.untied), True
 
         tied = self._search(self._goes_on)
-        is_cut = self.is_leaderless & zones.enabling(self._goes_on & self._space.labels_of(lambda m: not m.has_target))
+        is_cut = self.is_leaderless & self._is_cut_off
         if (zones.enabling(self._ties) & exists_until(graph, is_cut, self.is_leaderless, self._goes_on)).any():
             untied = self._search(self.untied)
             timing = self._space.automaton.timing
@@ -91,7 +130,7 @@ class Outages:
         search = ZoneSearch(self._space, labels, zones.region(self.is_leaderless), outage_limit=limit)
         search.from_zones(zones.search, zones.zones[zones.sources[begins]], zones.edges[begins])
         for _ in search.from_start(starts[has_outage(self._space, starts)]).slices():
-            if search.fields.longest_outage == limit:
+            if search.fields.longest_outage == limit > 0:
                 break
         return search
 
