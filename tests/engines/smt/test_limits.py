@@ -101,7 +101,8 @@ def test_memory_is_limited_for_a_while() -> None:
     [
         ("timeout", OutOfTime, "out of time"),
         ("interrupted from keyboard", Interrupted, "interrupted after"),
-        ("canceled", Interrupted, "interrupted after"),
+        ("canceled", GaveUp, "Z3 gave up: canceled"),
+        ("sat.canceled", GaveUp, "Z3 gave up: sat.canceled"),
         ("max. memory exceeded", OutOfMemory, "out of memory"),
         ("(sat.giveup something\nelse)", GaveUp, "Z3 gave up: .sat.giveup something$"),
         ("", GaveUp, "does not say why"),

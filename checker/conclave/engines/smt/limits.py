@@ -77,11 +77,11 @@ class Limits(Deadline):
         if reason == CONFLICT_LIMIT_REASON:
             return ConflictLimitReached(self.describe(reason))
 
-        # Z3 says "canceled" for both a timeout and an interrupt. Only the clock tells them apart.
+        # Z3 says "canceled" for a timeout and for a spent rlimit. Ctrl-C raises in the thread that waits for Z3.
         is_late = self.seconds is not None and self.elapsed >= self.seconds
         if "timeout" in reason or ("canceled" in reason and is_late):
             return OutOfTime.after(self)
-        if "interrupted" in reason or "canceled" in reason:
+        if "interrupted" in reason:
             self.is_reported = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
         if "memory" in reason:
