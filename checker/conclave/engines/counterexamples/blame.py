@@ -43,7 +43,7 @@ MAX_ESSENTIAL_STEPS = 2
 """Number of essential loop steps to name."""
 
 MAX_MESSAGES = 4
-"""Number of lost or late messages to test one by one."""
+"""Number of lost messages to test one by one."""
 
 
 class FaultEvents:
@@ -271,22 +271,7 @@ class BlameAnalysis:
         # Each kind of explanation says less than the previous one, and is tried only if that finds nothing.
         confirmed = [*self._unlucky_choices(), *self._confirmed(causes)]
         confirmed = confirmed or self._joint_faults() or self._contributing_cause(causes)
-        return confirmed or self._essential_steps() or self._point_of_no_return() or self._late_message()
-
-    def _late_message(self) -> list[str]:
-        """Describe a lost race: a message that prevents the violation if it arrives as soon as it is sent."""
-        late = []
-        for arrow in self.faults.arrows:
-            meanwhile = self.trace[arrow.sent : arrow.end and arrow.end - 1]
-            missed = sum(step.actor == arrow.message.target for step in meanwhile)
-            if arrow.sent and missed and arrow.outcome in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY):
-                during = self.faults.wording.during
-                fate = f"arrives only {during(arrow.end)}" if arrow.end else "has not arrived yet"
-                text = f"{self.faults.describe_message(arrow.message)} is sent {during(arrow.sent)}, but {fate}"
-                at_once = Intervention(deliver_before={arrow.sent + 1: arrow.message})
-                late.append((not arrow.end, -missed, text, at_once))
-        late.sort(key=lambda entry: entry[:2])
-        return self._confirmed([[Hypothesis(text, (test,)) for _, _, text, test in late[:MAX_MESSAGES]]])
+        return confirmed or self._essential_steps() or self._point_of_no_return()
 
     def _joint_faults(self) -> list[str]:
         """Handle overdetermination: find a minimal set of faults that must all be removed to prevent the violation."""

@@ -353,5 +353,6 @@ class _Explainer:
 
 
 def _sentence(clause: str) -> str:
-    is_name_in_code = not clause.split()[0].isalpha()
+    first, _, rest = clause.partition(" ")
+    is_name_in_code = not first.isalpha() or rest.startswith(("from ", "("))  # as in "ask (term=1) from node 0"
     return f"{clause}." if is_name_in_code else f"{clause[0].upper()}{clause[1:]}."

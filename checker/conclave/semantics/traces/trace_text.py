@@ -106,7 +106,9 @@ def short_node_name(model: Model, node: Plain) -> str:
 
 def format_content(model: Model, message: Message) -> str:
     """Format a message's content, such as ``ELECTION, who=2`` for a record."""
-    return printable(format_value(model.networks[message.network].carries, message.content))
+    carries = model.networks[message.network].carries
+    is_empty = message.content is None and carries.size == 2  # carries=None stands for Optional(Range(1))
+    return "a message" if is_empty else printable(format_value(carries, message.content))
 
 
 def format_value(typ: Type, value: Plain) -> str:
