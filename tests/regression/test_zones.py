@@ -111,3 +111,10 @@ def test_rows_with_ticks_come_last(tmp_path: Path) -> None:
     plan = FaultPlan(Question(find_model(file), file, {}, frozenset()), pairs=False)
     ranks = {trial.fault.name: trial.search.rank for trial in plan.trials}
     assert min(ranks["reordering"], ranks["clock drift"]) > ranks["slow link"]
+
+
+def test_recording_calls_derived_times_auto(tmp_path: Path) -> None:
+    write(tmp_path / "old.py", MODEL)
+    _, text = command("check", write(tmp_path / "a.toml", SUITE), "--record")
+    assert "longest_stall: nothing -> auto" in text
+    assert "resolution: nothing -> auto" in text

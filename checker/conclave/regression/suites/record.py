@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
+from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
 from conclave.regression.suites.compare import (
     bounds_entry,
     chances_entry,
@@ -54,6 +55,8 @@ class _Change(NamedTuple):
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
         if self.path[0] in ("properties", "replay", "limits"):
             return ", ".join(value) or "none"
+        if self.path in (("defaults", LONGEST_STALL), ("defaults", RESOLUTION)) and value == str(AUTOMATIC):
+            return "auto"
         if isinstance(value, bool):
             return str(value).lower()
         return str(value)

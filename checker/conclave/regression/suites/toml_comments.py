@@ -35,8 +35,8 @@ def _comments(lines: list[str]) -> dict[int, str]:
 def _restored(old: list[str], new: list[str]) -> list[str]:
     """The trailing comments and blank lines stay as they were. Other lost comments go before them."""
     comments = _comments(old)
-    old_end = _end_of_keys(old)
-    new_end = _end_of_keys(new)
+    old_end = end_of_keys(old)
+    new_end = end_of_keys(new)
     kept = Counter(_comments(new[:new_end]).values())
 
     lost = []
@@ -47,7 +47,7 @@ def _restored(old: list[str], new: list[str]) -> list[str]:
     return [*new[:new_end], *lost, *old[old_end:]]
 
 
-def _end_of_keys(lines: list[str]) -> int:
+def end_of_keys(lines: list[str]) -> int:
     comments = _comments(lines)
     is_content = [line.strip() not in ("", comments.get(number)) for number, line in enumerate(lines)]
     return max((number + 1 for number, flag in enumerate(is_content) if flag), default=0)

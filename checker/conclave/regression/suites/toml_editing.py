@@ -12,7 +12,7 @@ from typing import Any
 
 import tomlkit
 
-from conclave.regression.suites.toml_comments import split_configurations, with_comments_of
+from conclave.regression.suites.toml_comments import end_of_keys, split_configurations, with_comments_of
 from conclave.semantics.results.election_properties import normalize_property_name
 
 KeyPath = tuple[str, ...]
@@ -23,6 +23,8 @@ LIMITS = ("limits",)
 
 
 _BYTE_ORDER_MARK = "\ufeff"
+_HEADER_WITH_COMMENTS = re.compile(r"^((?:[ \t]*(?:#.*)?\n)+)([ \t]*\[.*)", re.M)
+_FOLDED_HEADER = re.compile(r"^\n*(.*) # above: ([0-9a-f]+)$", re.M)
 
 
 def edited(original: str, edit: Callable[[Any], None]) -> str | None:
@@ -33,11 +35,14 @@ def edited(original: str, edit: Callable[[Any], None]) -> str | None:
     values = tomllib.loads(text)
     edit(values)
 
+    # tomlkit would put new keys between a header and its comments, so these spend the edit within the header's line.
+    folded = _HEADER_WITH_COMMENTS.sub(lambda m: f"{m[2]} # above: {m[1].encode().hex()}", text)
+    lines = folded.split("\n")
     in_place = text
     with suppress(Exception):  # tomlkit also fails with errors of Python, such as KeyError
-        document = tomlkit.parse(text)
+        document = tomlkit.parse("\n".join([*lines[: end_of_keys(lines)], ""]))
         edit(document)
-        in_place = tomlkit.dumps(document)
+        in_place = _FOLDED_HEADER.sub(lambda m: bytes.fromhex(m[2]).decode() + m[1], tomlkit.dumps(document))
 
     anew = _laid_out(values)
     pairs = zip(split_configurations(in_place), split_configurations(anew), strict=False)
@@ -69,8 +74,6 @@ def set_value(table: Any, path: KeyPath, value: Any) -> None:
     spellings = (key for key in table if normalize_property_name(key) == normalize_property_name(first))
     key = next(spellings, first.replace(" ", "_"))
 
-    # A new key is appended, and must not land below the comments that introduce the next table.
-    trailer = _detach_trailer(table)
     if rest:
         inner = table.get(key, {})
         is_inline = not isinstance(inner, tomlkit.items.Table)
@@ -85,8 +88,6 @@ def set_value(table: Any, path: KeyPath, value: Any) -> None:
         table.pop(key, None)
     else:
         table[key] = value if type(table) is dict else _inline(value)
-    if trailer:
-        table.value.body.extend(trailer)
 
 
 def set_names(table: Any, key: str, names: Collection[str]) -> None:
@@ -113,17 +114,3 @@ def _inline(value: Any) -> Any:
     table = tomlkit.inline_table()
     table.update(value)
     return table
-
-
-def _detach_trailer(table: Any) -> list[Any]:
-    """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
-    if not isinstance(table, tomlkit.items.Table):
-        return []
-
-    body = table.value.body
-    first = len(body)
-    while first and body[first - 1][0] is None:
-        first -= 1
-    trailer = body[first:]
-    del body[first:]
-    return list(trailer)
