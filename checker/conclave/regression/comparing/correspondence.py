@@ -2,15 +2,20 @@
 
 from collections.abc import Collection, Hashable
 from dataclasses import fields
+from difflib import SequenceMatcher
 from enum import Enum
+from inspect import isfunction
+from itertools import product
 from typing import Any
 
-from conclave.language.data.types import Type
+from conclave.language.data.types import RecordType, Type
 from conclave.language.model import Model, Rule
 
 
 def structure(value: Any) -> Hashable:
-    """Return a key that is equal for types whose values are encoded and shown alike."""
+    """Return a key that is equal for types whose values are encoded and shown alike, but for the names of fields."""
+    if type(value) is RecordType:
+        return RecordType, structure(value.types)
     if isinstance(value, Type):
         declared: Any = value
         return type(value), *(structure(getattr(value, field.name)) for field in fields(declared) if field.compare)
@@ -38,15 +43,18 @@ def embedded_variables(old: Model, new: Model) -> dict[str, str] | None:
     """
     spare = [name for name in old.variables if name not in new.variables]
     names: dict[str, str] = {}
+    rules = renamed_rules(old, new)
     for name, typ in new.variables.items():
         candidates = [name] if name in old.variables else [other for other in spare if other not in names.values()]
         fitting = [other for other in candidates if structure(old.variables[other]) == structure(typ)]
         if not fitting:
             return None
-        names[name] = fitting[0]
+        rule, _, role = name[1:].rpartition("_")  # the variables of a timer have names such as _stand_waited
+        of_timer = f"_{rules.get(rule)}_{role}"
+        names[name] = of_timer if of_timer in fitting else fitting[0]
 
     has_all_counters = all(variable.name in names.values() for variable in old.counting)
-    return names if has_all_counters and list(old.networks) == list(new.networks) else None
+    return names if has_all_counters and list(old.networks) == [names[name] for name in new.networks] else None
 
 
 def split_rules(whole: Model, split: Model, changed: Collection[str]) -> dict[str, str]:
@@ -59,7 +67,7 @@ def split_rules(whole: Model, split: Model, changed: Collection[str]) -> dict[st
     candidates = sorted((rule for rule in whole.rules if rule.name in changed), key=lambda rule: rule.name in kept)
     parts = {}
     for part in (rule for rule in split.rules if rule.name not in names):
-        if fitting := [rule.name for rule in candidates if scheduling(rule) == scheduling(part)]:
+        if fitting := [rule.name for rule in candidates if scheduling(whole, rule) == scheduling(split, part)]:
             parts[part.name] = fitting[0]
     return parts
 
@@ -68,16 +76,29 @@ def renamed_rules(old: Model, new: Model) -> dict[str, str]:
     """Guess the old name of each rule that only ``new`` has. A wrong guess only makes the versions look different."""
     old_names = {rule.name for rule in old.rules}
     new_names = {rule.name for rule in new.rules}
-    removed = [rule.name for rule in old.rules if rule.name not in new_names]
-    added = [rule.name for rule in new.rules if rule.name not in old_names]
-    return dict(zip(added, removed, strict=True)) if len(added) == len(removed) else {}
+    removed = [rule for rule in old.rules if rule.name not in new_names]
+    added = [rule for rule in new.rules if rule.name not in old_names]
+
+    def likeness(pair: tuple[Rule, Rule]) -> tuple[bool, bool, float]:
+        """Bytecode has no names, so it tells rules apart that have also changed places."""
+        before, after = pair
+        codes = [rule.function.__code__.co_code if isfunction(rule.function) else b"" for rule in pair]
+        ratio = SequenceMatcher(None, codes[0], codes[1]).ratio()
+        return before.expiry is after.expiry, scheduling(old, before) == scheduling(new, after), ratio
+
+    names: dict[str, str] = {}
+    for before, after in sorted(product(removed, added), key=likeness, reverse=True):
+        if before.name not in names.values():
+            names.setdefault(after.name, before.name)
+    return names if len(added) == len(removed) else {}
 
 
-def scheduling(rule: Rule) -> Hashable:
+def scheduling(model: Model, rule: Rule) -> Hashable:
     """Return all that decides, apart from its guard, when a rule may or must be taken."""
     choices = tuple(
         (structure(p.type), p.is_random, tuple((p.type.split(value), chance) for value, chance in p.probabilities))
         for p in rule.parameters
     )
     fairness = rule.fairness, rule.per, rule.actor, rule.is_delivery_optional
-    return rule.kind, rule.timing, rule.is_bounded, rule.action, rule.network, fairness, choices
+    network = rule.network and list(model.networks).index(rule.network)
+    return rule.kind, rule.timing, rule.is_bounded, rule.action, network, fairness, choices

@@ -22,7 +22,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.types import FifoLeaf
-from conclave.language.formulas.formula import Atom, Formula, atoms_of, steps_of
+from conclave.language.formulas.formula import OR, TRUE, Atom, Formula, StepAtom, atoms_of, steps_of
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.rules import FairnessGroup
@@ -46,7 +46,7 @@ INITIAL = "the initial states"
 class CompiledVersion:
     """A version with all that its verdicts and observations depend on. Both versions must share ``terms``.
 
-    forms: by the name of a part, what must be literally equal.
+    forms: by the name of a part, what must be equal but for the names of rules.
     predicates: by the name of a part and their own.
     """
 
@@ -98,11 +98,24 @@ class CompiledVersion:
     def _add_formula(self, part: str, formula: Formula) -> None:
         model = self.system.model
         words = re.findall(r"\w+", " ".join(steps_of(formula)))
-        named = {r.name: [name for name, _ in rule_signature(model, r)] for r in model.rules if r.name in words}
-        self.named_rules.update(named)
-        self.forms[part] = str(formula), [type(node) for node in formula.walk()], named
+        self.named_rules.update(rule.name for rule in model.rules if rule.name in words)
+        self.forms[part] = formula
         for name, atom in atoms_of(resolve_atoms(model, formula)).items():
             self.predicates[part, name] = self._compile(atom)
+
+    def shape(self, form: object, renamed: Mapping[str, str]) -> object:
+        """Return one of ``forms`` as a value to compare. The parameters of a rule count if a step has arguments."""
+        model = self.system.model
+        if isinstance(form, StepAtom) and "(" in form.name:
+            rules = [rule for rule in model.rules if rule.name in re.findall(r"\w+", form.name)]
+            named = {renamed.get(r.name, r.name): [name for name, _ in rule_signature(model, r)] for r in rules}
+            return re.sub(r"\w+(?=\()", lambda m: renamed.get(m[0], m[0]), form.name), named
+        if isinstance(form, StepAtom):
+            return {renamed.get(name, name) for name in form.name.split(OR)}
+        if isinstance(form, Formula):
+            operator = form.rebuild(*(TRUE for _ in form.parts))
+            return type(form), str(operator), [self.shape(part, renamed) for part in form.parts]
+        return form
 
     def _compile(self, atom: Atom) -> Predicate:
         return self.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
@@ -205,13 +218,15 @@ class Miter:
         new = self._new
         if any(old.initial[self._variables[name]] != values for name, values in new.initial.items()):
             yield INITIAL
-        yield from (part for part in old.forms | new.forms if old.forms.get(part) != new.forms.get(part))
+        for part in old.forms | new.forms:
+            if old.shape(old.forms.get(part), {}) != new.shape(new.forms.get(part), self.renamed):
+                yield part
         yield from (part for part, _ in sorted(old.predicates.keys() ^ new.predicates.keys()))
 
-        before = {rule.name: scheduling(rule) for rule in old.system.model.rules}
+        before = {rule.name: scheduling(old.system.model, rule) for rule in old.system.model.rules}
         for rule in new.system.model.rules:
             name = self.renamed.get(rule.name, rule.name)
-            if name in before and before[name] != scheduling(rule):
+            if name in before and before[name] != scheduling(new.system.model, rule):
                 yield f"the fairness or parameters of {name}"
 
         parts = self._split | self.merged
@@ -264,8 +279,8 @@ class Miter:
         for key, old in self._old.predicates.items():
             if new := self._new.predicates.get(key):
                 yield key[0], terms.eq(old.error, self.from_new(new.error))
-                failures = {kind: self.from_new(when) for kind, when in _failures(terms, new.checks).items()}
-                yield key[0], self._same_failures([_failures(terms, old.checks)], [failures])
+                failures = {kind: self.from_new(when) for kind, when in self._failures(new.checks).items()}
+                yield key[0], self._same_failures([self._failures(old.checks)], [failures])
                 yield key[0], terms.or_(old.error, terms.eq(old.value, self.from_new(new.value)))
 
     def _deadline_agreements(self) -> Iterator[tuple[str, Expr]]:
@@ -291,6 +306,15 @@ class Miter:
     def _has_successor(self, parts: Iterable[_Effect]) -> Expr:
         terms = self._terms
         return terms.or_(*(terms.and_(part.guard, terms.not_(part.error)) for part in parts))
+
+    def _failures(self, checks: Iterable[Check]) -> dict[str, Expr]:
+        """Return the condition of each kind of model error. Inferred bounds and names of variables do not matter."""
+        conditions = defaultdict(list)
+        for check in checks:
+            problem = re.sub(r" from -?\d+ to -?\d+", "", check.problem)
+            kind = re.sub(r"\w+", lambda m: self._variables.get(m[0], m[0]), problem)
+            conditions[kind].append(self._terms.and_(check.path, check.guard, self._terms.not_(check.holds)))
+        return {kind: self._terms.or_(*cases) for kind, cases in conditions.items()}
 
     def _same_failures(self, old: Sequence[Mapping[str, Expr]], new: Sequence[Mapping[str, Expr]]) -> Expr:
         terms = self._terms
@@ -324,7 +348,7 @@ class Miter:
         for step in system.instances:
             if system.rules[step.rule] not in HORIZONS:
                 code = step.message_code or terms.int(0)
-                failures = _failures(terms, step.checks)
+                failures = self._failures(step.checks)
                 effect = _Effect(step.guard, step.error, failures, code, _updates(step, is_raw), step)
                 add(step.rule, step.arguments, False, effect)
         for cut in system.cut_off:
@@ -369,15 +393,6 @@ def _deadlines(system: TransitionSystem, names: Mapping[str, str], cells: Mappin
         timeout = timer.timeout
         rules = frozenset((names.get(r.name, r.name), r.expiry) for r in system.rules if r.method == timeout.rule.name)
         yield (cells.get(state.cell, state.cell), rules, timer.node, timeout.can_tie, timeout.has_deadline), state[1:]
-
-
-def _failures(terms: Terms, checks: Iterable[Check]) -> dict[str, Expr]:
-    """Return the condition of each kind of model error. The bounds that the compiler has inferred do not matter."""
-    conditions = defaultdict(list)
-    for check in checks:
-        kind = re.sub(r" from -?\d+ to -?\d+", "", check.problem)
-        conditions[kind].append(terms.and_(check.path, check.guard, terms.not_(check.holds)))
-    return {kind: terms.or_(*cases) for kind, cases in conditions.items()}
 
 
 def _updates(step: Instance, is_raw: bool) -> Mapping[int, Expr]:

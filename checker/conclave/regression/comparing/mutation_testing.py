@@ -399,7 +399,8 @@ def fingerprint(request: Request) -> str:
 
     places = exploration.native.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
-    digest.update(repr((Traits.of(request.model).tick_length(), [*map(scheduling, request.model.rules)])).encode())
+    rules = [scheduling(request.model, rule) for rule in request.model.rules]
+    digest.update(repr((Traits.of(request.model).tick_length(), rules)).encode())
     for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
         digest.update(np.ascontiguousarray(part).tobytes())
     return digest.hexdigest()

@@ -3,6 +3,7 @@
 Versions of a model are compared by observations alone, so their variables, rules and layout may differ.
 """
 
+import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain, product
@@ -66,6 +67,8 @@ class ValueTable:
     """The titles that denote links."""
     wordings: dict[str, Wording] = field(default_factory=dict)
     """The wording of each Boolean observation, by title."""
+    spellings: dict[tuple[str, str], str] = field(default_factory=dict)
+    """The first text of each value, by its title and its text without the names of fields, which may be renamed."""
 
     def intern(self, value: Hashable) -> int:
         return self.numbers.setdefault(value, len(self.numbers))
@@ -211,9 +214,9 @@ class StateObserver:
             if name in self._links:
                 link = self.model.networks[name].link
                 for title, content in zip(self._links[name], chain(*value), strict=True):
-                    yield title, _value_id(link, content, self.table)
+                    yield title, _value_id(title, link, content, self.table)
             elif name in self._observed:
-                yield name, _value_id(value_type, value, self.table)
+                yield name, _value_id(name, value_type, value, self.table)
 
     def _true_titles(self, state: State) -> Iterator[str]:
         yield from (atom.name for atom in self._atoms if self._holds(atom, state))
@@ -264,9 +267,9 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
             size = len(cells) // len(titles)
             for k, title in enumerate(titles):
                 link_cells = cells[k * size : (k + 1) * size]
-                yield title, _value_ids(exploration, words, model.networks[name].link, link_cells, table)
+                yield title, _value_ids(title, exploration, words, model.networks[name].link, link_cells, table)
         elif name in observed:
-            yield name, _value_ids(exploration, words, value_type, cells, table=table)
+            yield name, _value_ids(name, exploration, words, value_type, cells, table=table)
 
 
 def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> Iterator[Column]:
@@ -318,12 +321,14 @@ def packed_states(exploration: Exploration) -> NDArray[np.uint64]:
     return np.concatenate([block.copy() for level in range(search.depth + 1) for block in level_blocks(search, level)])
 
 
-def _value_id(value_type: Type, value: Plain, table: ValueTable) -> int:
-    return table.intern(value_type.show(value) if value != () else ABSENT)
+def _value_id(title: str, value_type: Type, value: Plain, table: ValueTable) -> int:
+    text = value_type.show(value)
+    spelling = table.spellings.setdefault((title, re.sub(r"\w+=", "", text)), text)
+    return table.intern(spelling if value != () else ABSENT)
 
 
 def _value_ids(
-    exploration: Exploration, words: NDArray[np.uint64], value_type: Type, cells: Sequence[int], table: ValueTable
+    title: str, exploration: Exploration, words: NDArray[np.uint64], typ: Type, cells: Sequence[int], table: ValueTable
 ) -> NDArray[np.int64]:
     """Return the interned value of ``cells`` in each state. Each distinct value is decoded only once."""
     layout = exploration.native.layout
@@ -346,7 +351,7 @@ def _value_ids(
                 leaves.append(place.decode([next(raw) for _ in place.fields]))
             else:
                 leaves.append(constants[cell])
-        numbers.append(_value_id(value_type, value_type.join(leaves), table))
+        numbers.append(_value_id(title, typ, typ.join(leaves), table))
     return np.array(numbers, np.int64)[group]
 
 
