@@ -4,10 +4,11 @@ A suite must notice if a proof covers less than the recorded one. ``BoundFinder.
 model's source: from the condition through local variables, arguments, enclosing branches and called methods, down to
 parameters, types and constants. Names are matched by spelling, which may include more than the bound reads. The
 result is a digest of that code and these values, which ``limits.py`` records. It depends neither on comments and
-layout nor on the version of Python.
+layout nor on the version of Python. The names are recorded beside it, so that a renaming can be undone.
 """
 
 import ast
+import builtins
 import hashlib
 import re
 from collections.abc import Iterator, Mapping, Set
@@ -16,6 +17,8 @@ from dataclasses import dataclass, field, fields, is_dataclass
 from enum import Enum
 from fractions import Fraction
 from functools import reduce
+from itertools import islice, permutations
+from keyword import kwlist
 from pathlib import Path
 from types import FunctionType
 
@@ -29,6 +32,8 @@ from conclave.semantics.traces.author_code import AuthorCode
 
 _MAX_SHOWN = 20
 """Longer values count only in the digest."""
+_MAX_RENAMINGS = 50_000
+_NAME = re.compile(r"[^\W\d]\w*")
 _IGNORED_FIELDS = ("ctx", "kind", "type_comment", "annotation", "returns")
 
 
@@ -39,16 +44,27 @@ class BoundDefinition:
     label: the condition as the author wrote it.
     values: the parameters, types and constants that it reads, by name.
     code: its condition and the statements that compute what that reads.
+    names: those in its code that the author is free to choose.
     """
 
     label: str
     values: dict[str, str] = field(default_factory=dict)
     code: set[str] = field(default_factory=set)
+    names: set[str] = field(default_factory=set)
 
     @property
     def digest(self) -> str:
-        parts = [*sorted(self.code), *(f"{name}={value}" for name, value in sorted(self.values.items()))]
+        return self.digest_with({})
+
+    def digest_with(self, renamed: Mapping[str, str]) -> str:
+        code = (re.sub(r"(?:(?<=id=')|(?<=attr='))\w+", lambda m: renamed.get(m[0], m[0]), one) for one in self.code)
+        values = {_NAME.sub(lambda m: renamed.get(m[0], m[0]), name): value for name, value in self.values.items()}
+        parts = [*sorted(code), *(f"{name}={value}" for name, value in sorted(values.items()))]
         return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:8]
+
+    @property
+    def unshown_names(self) -> list[str]:
+        return sorted(self.names - {"self", *_NAME.findall(str(self))})
 
     def __str__(self) -> str:
         shown = [f"{name} = {value}" for name, value in sorted(self.values.items()) if len(value) <= _MAX_SHOWN]
@@ -86,14 +102,42 @@ class BoundFinder:
             if call.args and Origin(call.args[0], source.file).simplified_text(self.shown) == text:
                 yield source, call
 
-    def define(self, text: str, with_branches: bool = True) -> BoundDefinition:
-        """``with_branches``: the conditions under which the bound applies count, too."""
+    def is_recorded_as(self, text: str, form: str) -> bool:
+        """Return whether a bound has the digest in ``form`` once its new names give way to those that are gone."""
+        heading, _, description = form.partition(": ")
+        recorded = {*_NAME.findall(description)}
+        paths = (_dotted(node) for source in self.sources for node in source.nodes if isinstance(node, ast.Attribute))
+        in_use = {path[1] for path in paths if path[:1] == ["self"]}
+        in_use.update(dir(self._model), dir(builtins), kwlist, *(source.local_names for source, _ in self.bounds(text)))
+        for bound in (self.define(text), self.define(text, is_inlined=True)):
+            gone = sorted(recorded - bound.names - in_use - {*_NAME.findall(str(bound))})
+            new = sorted(bound.names - recorded - {"self"})
+            for chosen in islice(permutations(new, len(gone)), _MAX_RENAMINGS):
+                if heading.endswith(bound.digest_with(dict(zip(chosen, gone, strict=True)))):
+                    return True
+        return False
+
+    def _inlined(self, source: FunctionSource, condition: ast.expr) -> ast.expr:
+        """Replace the call of a helper that only returns an expression with that expression."""
+        name = _last_name(condition.func) if isinstance(condition, ast.Call) else ""
+        match condition, [one for one in self.sources if one.function.__name__ == name]:
+            case ast.Call(args=arguments, keywords=[]), [helper] if helper.file == source.file:
+                statement = helper.body[-1]
+                parameters = [parameter for parameter in helper.parameters if parameter != "self"]
+                is_simple = len(helper.body) == 1 + bool(helper.function.__doc__) and len(arguments) == len(parameters)
+                if is_simple and isinstance(statement, ast.Return) and statement.value:
+                    given = {key: f"({ast.unparse(value)})" for key, value in zip(parameters, arguments, strict=True)}
+                    text = re.sub(r"[\w.]\w*", lambda m: given.get(m[0], m[0]), ast.unparse(statement.value))
+                    return ast.parse(text, mode="eval").body
+        return condition
+
+    def define(self, text: str, is_inlined: bool = False) -> BoundDefinition:
         self._bound = BoundDefinition(text)
         self._visited = set()
         for source, call in self.bounds(text):
             self._bound.label = _label(source, call.args[0]) or text
-            self._add_code(source, call.args[0])
-            for condition in _enclosing_conditions(source, call) if with_branches else ():
+            self._add_code(source, self._inlined(source, call.args[0]) if is_inlined else call.args[0])
+            for condition in _enclosing_conditions(source, call):
                 self._add_code(source, condition)
         if not self._bound.code:  # the source is not available
             self._bound.code.add(text)
@@ -109,16 +153,20 @@ class BoundFinder:
             if isinstance(node, ast.Attribute):
                 self._add_attribute(source, node)
             elif isinstance(node, ast.Name) and node.id in source.local_names:
+                self._bound.names.add(node.id)
                 self._add_local(source, node.id)
             elif isinstance(node, ast.Name):
                 with suppress(KeyError):
                     self._add_value(node.id, source.outer(node.id))
+                    self._bound.names |= {node.id} - vars(builtins).keys()
 
     def _add_attribute(self, source: FunctionSource, node: ast.Attribute) -> None:
         root, *path = _dotted(node) or [""]
         self._add_method(node.attr)
         if not path:
             return
+        if root == "self" or root not in source.local_names:
+            self._bound.names.add(path[0])
         is_actor = type(self._model) not in self._classes
         if path[0] in self._model.variables and not is_actor:
             self._add_initial_value(path[0])

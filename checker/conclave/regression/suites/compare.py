@@ -167,7 +167,8 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
         status = Status.MET if expected is Outcome.UNKNOWN else Status.DIFFERS
         return replace(entry, actual=f"neither a proof nor a counterexample ({verdict.reason})", status=status)
     if verdict.outcome is Outcome.UNKNOWN:
-        return replace(entry, actual=f"{entry.actual} ({verdict.reason})", is_permanent=True)
+        reason = verdict.reason.replace("see this run", "use conclave run to see the run")
+        return replace(entry, actual=f"{entry.actual} ({reason})", is_permanent=True)
     if entry.status is Status.DIFFERS and verdict.bounded_by:
         return replace(entry, actual=f"{entry.actual} {describe_cutoffs(verdict.bounded_by)}")
     return entry
@@ -270,12 +271,16 @@ def _size_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
 
 
 def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
-    if NOT_SEARCHED not in result.left_out.values():
-        existing = [rule.name for rule in result.rules or result.model.rules]
-        _require_known(configuration, "rule", configuration.never, existing, left_out={})
-
+    existing = [rule.name for rule in result.rules or result.model.rules]
     dead = dead_rules(configuration, result) if expects_live_rules(configuration) else None
-    for name in sorted({*configuration.never}):
+    never = {*configuration.never}
+    unlisted = {*(dead or ())} - never
+    if configuration.is_recorded and len(unlisted) == len(never - {*existing}):  # they have been renamed
+        never = never & {*existing} | unlisted
+    if NOT_SEARCHED not in result.left_out.values():
+        _require_known(configuration, "rule", never, existing, left_out={})
+
+    for name in sorted(never):
         if dead is not None:
             yield compared(Topic.SIZE, f"rule {name}", "never enabled", "never enabled" if name in dead else "enabled")
         elif configuration.engine == EXPLORER:
@@ -283,7 +288,7 @@ def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
         else:
             actual = f"that {configuration.engine} cannot tell for so many states; remove it from never"
             yield compared(Topic.COVERAGE, f"rule {name}", "never enabled", actual)
-    for name in sorted({*(dead or ())} - {*configuration.never}):
+    for name in sorted({*(dead or ())} - never):
         yield compared(Topic.SIZE, f"rule {name}", "to be enabled", "never enabled")
 
 

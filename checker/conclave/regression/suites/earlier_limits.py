@@ -57,7 +57,7 @@ def was_compared(assumption: Assumption, configuration: Configuration, recorded:
 
 
 def in_present_form(recorded: Collection[str], verdict: Verdict, model: Model) -> list[str]:
-    """Translate the limits of 0.7.0. A bound of the verdict counts as recorded if that version would write it so."""
+    """Translate the limits of 0.7.0. A bound counts as recorded if that version would write it so, or if renamed."""
     bounds = [limit for limit in verdict.limits if limit.kind is LimitKind.WITHIN]
     same = [limit for limit in bounds if _has_earlier_form(model, limit.text, recorded)]
     return [*map(_present_form, recorded), *(as_assumption(limit, model).stored for limit in same)]
@@ -72,6 +72,8 @@ def _present_form(text: str) -> str:
 
 
 def _has_earlier_form(model: Model, condition: str, recorded: Collection[str]) -> bool:
+    if any(BoundFinder(model).is_recorded_as(condition, form) for form in recorded if form.startswith("within ")):
+        return True
     if not any(re.match(rf"{re.escape(condition)}($|, where |, with definitions )", form) for form in recorded):
         return False
     # The definitions of actors, programs and shipped models are Conclave's own, and each version words them anew.

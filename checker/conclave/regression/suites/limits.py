@@ -25,7 +25,7 @@ def as_assumption(limit: Limit, model: Model) -> Assumption:
     """Stored as "model errors", "spread Term 2", or "within 5e8c0a1f: term < last, last = 7"."""
     if limit.kind is LimitKind.WITHIN:
         bound = BoundFinder(model).define(limit.text)
-        return Assumption(limit.kind, bound.digest, text=str(bound))
+        return Assumption(limit.kind, bound.digest, text=str(bound), names=tuple(bound.unshown_names))
     if limit.kind is LimitKind.SPREAD:
         counters = [counter for counter in counter_types(model) if describe_spread(counter) == limit.text]
         subject = f"{counters[0].name} {counters[0].spread}" if counters else limit.text

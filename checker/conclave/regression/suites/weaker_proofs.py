@@ -1,6 +1,7 @@
 """Holds the assumptions of a proof against those that its suite has recorded under ``limits``."""
 
 from collections.abc import Iterator
+from itertools import zip_longest
 
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -56,6 +57,7 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
 
     with_limits = configuration.limits is not None and not configuration.sizes
     new = gained(_to_guard(configuration, verdict, result.model, with_limits), recorded)
+    new = [*_without_renamed(new, recorded, result.model)]
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
@@ -63,6 +65,21 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
         for one in new:
             if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
                 yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
+
+
+def _without_renamed(new: list[Assumption], recorded: list[str], model: Model) -> Iterator[Assumption]:
+    """A recorded assumption about a name that the model lacks accounts for one that says the same of another name."""
+    names = {*dir(model), *model.variables}
+    unused = [form.split() for form in recorded]
+    unrecorded = names.difference(*unused)
+    for one in new:
+        for words in unused:
+            changes = [(old, word) for old, word in zip_longest(words, one.stored.split()) if old != word]
+            if all(old and old not in names and word in unrecorded & {*one.subject.split()} for old, word in changes):
+                unused.remove(words)
+                break
+        else:
+            yield one
 
 
 def without_unrecorded_assumptions(ledger: Ledger) -> Ledger:

@@ -58,6 +58,7 @@ class Assumption:
     covered: for an assumption of degree, a number that is larger if more runs are checked. None is above all numbers.
     text: a line after "assumed:". Assumptions with the same text share a line.
     condition: words for reports that have one line for a verdict, after "holds in runs with".
+    names: what a bound depends on beside the names in its text.
     """
 
     kind: AssumptionKind | LimitKind
@@ -65,6 +66,7 @@ class Assumption:
     covered: float | None = None
     text: str = ""
     condition: str = ""
+    names: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
@@ -77,9 +79,9 @@ class Assumption:
 
     @property
     def stored(self) -> str:
-        """Such as "ties stop stand" or "timing 3". What follows a colon is for the reader."""
+        """Such as "ties stop stand" or "timing 3". What follows a colon is not compared."""
         if self.kind is LimitKind.WITHIN:  # its subject is a digest
-            return f"{self.name}: {self.text}"
+            return ", ".join([f"{self.name}: {self.text}", *self.names])
         return self.name if self.covered is None else f"{self.name} {self.covered}"
 
     def __str__(self) -> str:
