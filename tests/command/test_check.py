@@ -9,12 +9,17 @@ from pathlib import Path
 
 import pytest
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.command.check import _shipped_banner, parse_duration
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.progress import ProgressCounter
+from conclave.command.reports.assertion import difference_text
 from conclave.regression.suites import check_suites
+from conclave.regression.suites.suite import read_suite
+from conclave.semantics.results.verdict import Stop
+from tests.regression.suites.seats import Seat
 
 SUITE = 'model = "chang-roberts"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
 
@@ -136,6 +141,8 @@ def test_an_interrupted_row_fails_only_with_a_new_violation(
     assert status != EXIT_OK
     assert f"  {sign} two" in output
     assert ("differs:" in output) == (sign == "FAIL")
+    assert ("as expected" in output) == (sign == "FAIL")
+    assert ("interrupted: 1 configuration" in output) == (sign == "stop")
 
 
 @pytest.mark.parametrize(("character", "name"), [("\xa0", "no-break space"), ("\u200b", "zero width space")])
@@ -145,3 +152,29 @@ def test_an_invisible_character_is_named(
     status, output = check_text(SUITE.replace("name =", f"name ={character}"), tmp_path, capsys)
     assert status == EXIT_USAGE
     assert "line 3" in output and name in " ".join(output.split())
+
+
+def test_a_difference_points_to_no_run_that_is_not_shown(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    Seat(guard="never", bound="literal").write(tmp_path / "seat.py")
+    _, output = check_text(SUITE.replace("chang-roberts", "seat.py") + "bounded = true\n", tmp_path, capsys)
+    assert "use conclave run to see the run" in " ".join(output.split())
+
+
+def test_recording_leaves_a_comment_with_its_table(tmp_path: Path) -> None:
+    table = "\n# the smallest ring\n[configuration.parameters]\nn = 2\n"
+    suite = tmp_path / "mine.toml"
+    suite.write_text(SUITE.replace("parameters = { n = 2 }\n", table))
+    assert main(["check", str(suite), "--record"]) == EXIT_OK
+    assert table in suite.read_text()
+
+
+def test_pytest_shows_the_run_of_a_violation_first(tmp_path: Path) -> None:
+    suite = tmp_path / "mine.toml"
+    suite.write_text(SUITE.replace("n = 2", "n = 2, crashes = 1"))
+    checked = check_suites.check_one(read_suite(suite).configurations[0], check_suites.SuiteOptions(1 << 28))
+    first, second, *_ = checked.run.violated.values()
+    run = replace(
+        checked.run, verdicts=(replace(first.as_unknown(Stop(Cause.HORIZON, "cut")), trace=first.trace), second)
+    )
+    text = difference_text(replace(checked, run=run))
+    assert text.index(f"{second.property}: violated") < text.index(f"{first.property}: unknown")

@@ -59,10 +59,9 @@ class SuiteTable:
             print(f"\n{config.suite.stem}")
 
         is_new = not checked.as_expected and not self._fails(checked)
-        is_stopped = checked.interrupted and not any(entry.is_new_violation for entry in checked.differences)
         if checked.as_expected:
             sign = colorize("ok  ", Outcome.HOLDS)
-        elif is_stopped:
+        elif checked.is_stopped:
             sign = colorize("stop", Outcome.UNKNOWN)
         elif is_new:
             sign = colorize("new ", Outcome.UNKNOWN)
@@ -70,7 +69,7 @@ class SuiteTable:
             sign = colorize("FAIL", Outcome.VIOLATED)
         print(wrap_text(_result_text(checked), f"  {sign} {config.name:<{self._width}}  ", 9), flush=True)
 
-        if is_stopped:
+        if checked.is_stopped:
             print("       note: the check was interrupted; run it again")
         elif not is_new:  # recorded changes are listed at the end
             for difference in checked.differences:
@@ -103,7 +102,7 @@ class SuiteTable:
         """Print the comparisons, the totals, the failures, and what to do about them."""
         _show_comparisons(comparisons)
         _show_engine_totals(results)
-        failed = list(filter(self._fails, results))
+        failed = [result for result in results if self._fails(result) and not result.is_stopped]
         _show_totals(results, seconds)
         _show_unrecorded(results, self._is_recording)
         self._print_warnings(results)
@@ -213,7 +212,8 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
         (runs, plural(runs, "saved run")),
     ]
 
-    parts = []
+    stopped = sum(result.is_stopped for result in results)
+    parts = [f"interrupted: {plural(stopped, 'configuration')}"] if stopped else []
     if texts := [text for count, text in skipped if count]:
         parts.append(f"skipped: {', '.join(texts)}")
     if statuses[Status.EXCUSED]:

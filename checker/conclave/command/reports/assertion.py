@@ -31,6 +31,7 @@ def difference_text(checked: SuiteResult) -> str:
 
     differing = {difference.about or difference.subject for difference in checked.differences}
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
+    shown.sort(key=lambda verdict: verdict.outcome is Outcome.UNKNOWN)
     explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
 
     lines = "\n".join([explained.title, *map(str, checked.differences), *checked.remarks])

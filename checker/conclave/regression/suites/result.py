@@ -90,3 +90,7 @@ class SuiteResult:
     @property
     def interrupted(self) -> bool:
         return self.was_cut_short or (self.run is not None and self.run.interrupted)
+
+    @property
+    def is_stopped(self) -> bool:
+        return self.interrupted and not any(entry.is_new_violation for entry in self.differences)
