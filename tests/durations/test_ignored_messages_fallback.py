@@ -69,7 +69,9 @@ NEEDS_FAIR_MESSAGES = {
         when(self.is_open)
         self.is_open = False
 """,
-    "two handlers": """
+}
+
+RIVAL_HANDLER = """
     latency = Param(2)
     waiting = Var(Range(5))
 
@@ -83,8 +85,7 @@ NEEDS_FAIR_MESSAGES = {
     def discard(self, i, sender, message):
         when(self.waiting > 1)
         self.waiting -= 1
-""",
-}
+"""
 
 COIN = """
     Round = Counter(spread=2)
@@ -138,7 +139,11 @@ def checked(body: str, name: str) -> Run:
     return run_engine(request_for(model, properties=[name], may_drop_messages=True))
 
 
-@pytest.mark.parametrize("case", ["endless stalls", middle("strong fairness"), middle("two handlers")])
+def test_another_handler_may_take_each_message_before_it_is_due() -> None:
+    assert checked(RIVAL_HANDLER, "heard").verdict("heard").outcome is Outcome.VIOLATED
+
+
+@pytest.mark.parametrize("case", ["endless stalls", middle("strong fairness")])
 def test_a_loop_with_a_tick_may_be_unfair_to_a_message(case: str) -> None:
     with recording() as log:
         assert checked(NEEDS_FAIR_MESSAGES[case], "heard").verdict("heard").outcome is Outcome.HOLDS

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from conclave.base.errors import InternalError
+from conclave.command.main import main
 from conclave.engines.liveness import run_graph
 from tests.laws.question import HOLDS, VIOLATED, Question, answer
 from tests.laws.relations import assert_no_violation_is_lost, assert_same_answer, assert_verdict
@@ -154,3 +155,20 @@ def test_reordering_changes_no_figure_whose_run_reorders_nothing(by_zones, fault
     question = question_about(HANDING_OVER, by_zones, "recovery", latency=20, slow_links=0, **{fault: 1})
     assert_same_answer(question, replace(question, by_zones=False).given(order="any"))
     assert answer(question).figure.time == 20 + 70
+
+
+@pytest.mark.parametrize(
+    ("source", "parameters", "name", "mistake"),
+    [
+        (ASKING, "latency = 30, slow_links = 0", "termination", "replaced before it is due"),
+        (BEATING, "latency = 5, replaces = true", "uniqueness", "a stall ended when its messages were dropped"),
+    ],
+    ids=["fairness", "stall"],
+)
+def test_an_earlier_suite_says_why_its_result_was_wrong(tmp_path, capsys, source, parameters, name, mistake):
+    (tmp_path / "model.py").write_text(IMPORTS + source)
+    keys = [f"parameters = {{ n = 2, {parameters} }}", f"only = [{name!r}]", f"properties = [{name!r}]"]
+    suite = tmp_path / "suite.toml"
+    suite.write_text("\n".join(['model = "model.py"', "[[configuration]]", 'recorded_with = "0.10.0"', *keys]))
+    assert main(["check", str(suite)]) == 1
+    assert mistake in " ".join(capsys.readouterr().out.split())

@@ -7,6 +7,7 @@ the bound model allows, and ``excuses.py`` lets no other verdict pass on its acc
 from collections.abc import Iterator
 from typing import Any
 
+from conclave.checking.further.tied_outages import known_figure
 from conclave.language.classes.bytecode import functions_of, is_user_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in
@@ -56,6 +57,9 @@ def _before_0_11(configuration: Configuration, run: Run, entry: Entry) -> Iterat
         yield "a stall ended when its messages were dropped or lost"
     if any(rule.at_head for rule in model.rules):
         yield "only the first message of a link could be lost or duplicated"
+    figure = known_figure(run) if run.figures is not None and run.figures.has_zones else None
+    if figure is not None and figure.has_forced_ties and entry.about in ("recovery", "leader within"):
+        yield "zones overlooked the ties that an outage cannot avoid"
     verdict = run.violated.get(entry.about)
     if timing.latency and verdict is not None and verdict.trace is not None and _drops_in_loop(verdict.trace):
         yield "fairness delivered a message that is replaced before it is due"
