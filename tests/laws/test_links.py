@@ -117,6 +117,16 @@ def test_only_strong_fairness_delivers_a_replaced_message(fair, order):
     assert_verdict(question, HOLDS if fair == "strong" else VIOLATED)
 
 
+@pytest.mark.parametrize("value", [0, 2**20 - 1])
+@pytest.mark.parametrize("latency", [10, 30])
+def test_the_width_of_a_message_changes_no_verdict(latency, value):
+    source = "from conclave import Record\nWide = Record(term=Range(2**20), index=Range(2**20))\n" + ASKING
+    question = question_about(source, False, "termination", latency=latency, slow_links=0)
+    question = question.edited("carries=bool", "carries=Wide, capacity=1")
+    question = question.edited("0, self.serial)", f"0, Wide(term={value}, index={value}))")
+    assert_verdict(question, HOLDS if latency < 20 else VIOLATED)
+
+
 def test_a_proof_beside_a_loop_that_refutes_it_is_a_bug(monkeypatch):
     monkeypatch.setattr(run_graph, "early_receipts", lambda system: {})
     with pytest.raises(InternalError, match="recovery is said to hold"):

@@ -138,8 +138,13 @@ class RunGraph:
         if (heads or early) and (self._beyond.steps or not self.is_acyclic):
             zero = Terms().int(0)
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
+            terms = system.terms
+            mark = terms.int(not_due_code(system))
+            for k, code in enumerate(codes):
+                if code.high >= mark.high:  # the low bits of a wide message may equal the mark
+                    codes[k] = terms.ite(terms.eq(terms.extract(code, 0, 32), mark), terms.int(mark.high - 1), code)
             for k, is_early in early.items():
-                codes[k] = system.terms.ite(is_early, system.terms.int(not_due_code(system)), codes[k])
+                codes[k] = terms.ite(is_early, mark, codes[k])
             messages = weigh_transitions(exploration, codes, raw.offsets)
 
         self._split_queues = () if messages is None else tuple(heads)

@@ -270,8 +270,9 @@ def is_tick(rule: Rule) -> bool:
 
 
 def not_due_code(system: TransitionSystem) -> int:
-    """Return a code that no message has. It marks the transitions of ``early_receipts``."""
-    return 1 << max((links.carries.bits for links in system.model.networks.values()), default=0)
+    """Return the mark of ``early_receipts``: a code that no message has, or the last that fits a weight's 32 bits."""
+    bits = max((links.carries.bits for links in system.model.networks.values()), default=0)
+    return min(1 << bits, 2**32 - 1)
 
 
 def early_receipts(system: TransitionSystem) -> dict[int, Expr]:
