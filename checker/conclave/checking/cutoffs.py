@@ -4,6 +4,7 @@ A limit is artificial if it belongs to the search. A parameter that the user has
 part of the question, as ``crashes=1`` is. If an engine cannot tell whether a limit has cut off a step, it is listed.
 """
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -13,15 +14,19 @@ from conclave.checking.questions import has_default_stall, longest_stall
 from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.data.sizes import describe_sizes
 from conclave.language.faults.clocks import Clocks
+from conclave.language.faults.queued_faults import BEHIND
 from conclave.language.model import Model
+from conclave.language.network import fifo_networks
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.compiler.reuse import kept_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.covering import is_lifted
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -38,6 +43,7 @@ def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
     cutoffs = [*_of_subject(model, proof), *_of_sizes(found, proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
         cutoffs += [*_of_stalls(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
+        cutoffs += _of_queued_faults(model, proof)
     return tuple(dict.fromkeys(cutoffs))
 
 
@@ -87,3 +93,15 @@ def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     has_drift = timing.has_durations and isinstance(model, Clocks) and model.drift
     if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):
         yield Cutoff(CutoffKind.RESOLUTION, f"in ticks of {timing.resolution}")
+
+
+def _of_queued_faults(model: Model, proof: Verdict) -> Iterator[Cutoff]:
+    """The time without a leader needs a fault of each message in the instant in which it is sent."""
+    faults = [rule for rule in model.rules if rule.function is None and rule.network in fifo_networks(model)]
+    if not faults or not timing_of(model).has_durations or (proof.failover is None and proof.property != TIME_LIMIT):
+        return
+    steps = (step for system in kept_systems() for step in system.instances)
+    bursts = (Counter((sent.network, sent.source, sent.target) for sent in step.sent) for step in steps)
+    has_long_burst = any(count > BEHIND.size for burst in bursts for count in burst.values())
+    if has_long_burst or len(faults) > sum(rule.at_head is not None for rule in model.rules):
+        yield Cutoff(CutoffKind.SIZE, "with no loss or duplicate in the middle of a link")

@@ -13,7 +13,7 @@ from conclave.language.data.types import IntType, Plain
 from conclave.language.network import FIFO
 from conclave.language.rules import Fairness
 
-_BEHIND = IntType(0, 5)
+BEHIND = IntType(0, 5)
 """How many messages follow the affected one. A step for each place of a long backlog would take minutes to compile."""
 
 
@@ -24,10 +24,10 @@ def queued_faults(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
     for rule in rules:
         if rule.action is RuleAction.METHOD or model.networks[rule.network].order is not FIFO:
             continue
-        if rule.network in strongly_fair and not rule.is_bounded:
+        if rule.network in strongly_fair and rule.action is RuleAction.LOSE and not rule.is_bounded:
             continue
         ends = model.networks[rule.network].node
-        types = {"target": ends, "source": ends, "behind": _BEHIND}
+        types = {"target": ends, "source": ends, "behind": BEHIND}
         faults = "losses" if rule.action is RuleAction.LOSE else "duplicates"
         yield replace(
             rule,

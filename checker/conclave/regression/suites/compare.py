@@ -275,7 +275,8 @@ def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
     dead = dead_rules(configuration, result) if expects_live_rules(configuration) else None
     never = {*configuration.never}
     unlisted = {*(dead or ())} - never
-    if configuration.is_recorded and len(unlisted) == len(never - {*existing}):  # they have been renamed
+    # They have been renamed. If another rule has died instead, the number of transitions shows that.
+    if "transitions" in configuration.sizes and len(unlisted) == len(never - {*existing}):
         never = never & {*existing} | unlisted
     if NOT_SEARCHED not in result.left_out.values():
         _require_known(configuration, "rule", never, existing, left_out={})
