@@ -191,9 +191,11 @@ MAKERS_OF_ANSWERS = (
     "adapters/",
     "verdicts/",
     "sizes/sizing.py",
+    "sizes/saturation.py",
+    "asking/spurious.py",
     "asking/unknown.py",
     "asking/background.py",
-    "beyond/counting.py",
+    "beyond/unbounded_search.py",
     "beyond/findings.py",
     "saved/replaying.py",
 )

@@ -186,6 +186,7 @@ def test_an_earlier_suite_says_why_its_result_was_wrong(tmp_path, capsys, source
 
 def test_a_message_that_no_fault_can_reach_leaves_the_time_bounded():
     question = question_about(HANDING_OVER, False, "recovery", latency=20, slow_links=0, losses=1)
+    question = question.edited(" and self.is_told", "")
     assert_verdict(question, "✓")
     assert_verdict(question.edited("(False, True, False)", "(False, True, *[False] * 6)"), "◐")
     assert_verdict(question.edited("@receive(net)", "@receive(net, fair='strong')").given(losses=-1), "◐")

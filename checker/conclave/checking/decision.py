@@ -24,6 +24,7 @@ from conclave.checking.evidence import (
     Evidence,
     Figure,
     Guarded,
+    HoldsToHorizon,
     LookedBeyond,
     Ran,
     SkippedNearTies,
@@ -81,8 +82,9 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             return replace(result, notes=notes, unreached=found.unreached)
         case Assumed(name, assumptions):
             return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
-        case LookedBeyond(names, holding):
-            return replace(result, looked_beyond=result.looked_beyond.union(names), holding_with_counters=holding)
+        case LookedBeyond(names, holding, _, search):
+            looked = result.looked_beyond.union(names)
+            return replace(result, looked_beyond=looked, holding_with_counters=holding, counted=search)
         case Unreached(lines):
             return replace(result, unreached=lines)
         case CutShort(is_interrupted):
@@ -101,6 +103,9 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
         case Doubt(names, stop, Verdict(trace=trace, beyond=beyond)) if verdict.property in names:
             is_about_errors = verdict.property == NO_MODEL_ERROR.name  # its run would be taken for one
             return replace(verdict, trace=trace, beyond=beyond).as_unknown(stop, keeps_trace=not is_about_errors)
+        case HoldsToHorizon(answer) if answer.property == verdict.property:
+            proof = replace(answer, outcome=Outcome.HOLDS, reason="", safeguards=frozenset())
+            return replace(proof, extent=verdict.extent, scope=verdict.scope)
         case Guarded(verdict.property, safeguards):
             return replace(verdict, safeguards=verdict.safeguards.union(safeguards))
         case BoundedBy(verdict.property, cutoffs) if verdict.is_proof:

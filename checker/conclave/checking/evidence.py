@@ -74,12 +74,19 @@ class Weaker(NamedTuple):
     answers: tuple[WeakerAnswer, ...]
 
 
+class HoldsToHorizon(NamedTuple):
+    """The copy without bounds has no violation, so the run that has reached the horizon in vain is none either."""
+
+    answer: Verdict
+
+
 class LookedBeyond(NamedTuple):
-    """Of these properties, some hold with counters in place of the bounds, and some of those in all runs."""
+    """Of these properties, some hold in the ``search`` of a copy without bounds, and some of those in all runs."""
 
     names: Collection[str]
     holding_with_counters: Mapping[str, Verdict]
     proved: Collection[str] = ()
+    search: Run | None = None
 
 
 class Unreached(NamedTuple):
@@ -133,6 +140,7 @@ Evidence = (
     | SkippedNearTies
     | Vacuous
     | Weaker
+    | HoldsToHorizon
     | LookedBeyond
     | Unreached
     | Ran

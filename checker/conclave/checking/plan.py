@@ -29,9 +29,6 @@ from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
 from conclave.checking.timing.urgency import has_clock
-from conclave.language.data.lifted_bounds import is_widened
-from conclave.language.data.sizes import size_overrides
-from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
@@ -117,7 +114,7 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
 
         if check.result.bounded or request.wider > 1:
             _widen(check, run_check)
-        if not is_widened(request.model) and EXTRA_STALL not in size_overrides(request.model):
+        if not request.is_follow_up:
             with asking("changing leaders"):
                 check.result = decide(check.result, changing_leaders(check))
     if not any(verdict.certificate for verdict in as_given.verdicts):

@@ -4,13 +4,33 @@ from collections.abc import Sequence
 
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
-from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, STRICT, WIDENED
+from conclave.language.data.lifted_bounds import (
+    CHOSEN_BOUND,
+    IN_PLACE_OF_BOUNDS,
+    LIFTED_LINE,
+    SATURATED,
+    WIDENED,
+    WITHOUT_FAULTS,
+)
 from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
+from conclave.specs.election import LASTING_LEADER
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
 _BACKGROUND = "*"
+
+_MARKS = (
+    SATURATED,
+    LASTING_LEADER,
+    WITHOUT_FAULTS,
+    IN_PLACE_OF_BOUNDS,
+    LIFTED_LINE,
+    LASTING_FAULTS,
+    ONLY_UNTIED,
+    WIDENED,
+    EXTRA_STALL,
+)
 
 
 def plan_table(entries: Sequence[Entry]) -> str:
@@ -36,8 +56,10 @@ def _variant(entry: Entry, first: Entry) -> str:
     if entry.sizes.get(WIDENED, 1) > 1:  # its other marks follow from the question
         return ", ".join(parts)
     for name, value in entry.sizes.items():
-        if name == COUNTED:
-            parts.append(f"counters of spread {value}")
-        elif not name.startswith((COUNTED_SLOT, STRICT, LASTING_FAULTS, ONLY_UNTIED, WIDENED, EXTRA_STALL)):
+        if name == SATURATED and value and not any(other.startswith(CHOSEN_BOUND) for other in entry.sizes):
+            parts.append(f"gaps up to {value}")
+        elif name.startswith(CHOSEN_BOUND):
+            parts.append(f"a {name} at {value}")
+        elif value and not name.startswith(_MARKS):
             parts.append(f"{name} of size {value}")
     return ", ".join(parts)

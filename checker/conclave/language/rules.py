@@ -8,6 +8,7 @@ ordinary functions that the method calls anywhere in its body: a false ``when`` 
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -20,7 +21,7 @@ from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_m
 from conclave.language.data.domains import Domain, as_domain, finite_domain
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.network import Network
-from conclave.language.steps import are_bounds_lifted, exceed_bound
+from conclave.language.steps import exceed_bound, is_bound_lifted
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -243,7 +244,7 @@ def within(condition: bool) -> None:
     is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
     """
     ON_BOUND.get()(bool(condition))
-    if not condition and not are_bounds_lifted():
+    if not condition and not is_bound_lifted(sys._getframe(1).f_lineno):
         exceed_bound()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Container
 from dataclasses import dataclass
 
 from conclave.base.errors import Beyond, ModelFault
@@ -62,9 +63,9 @@ class _ThreadState(threading.local):
 _thread = _ThreadState()
 
 
-def are_bounds_lifted() -> bool:
-    """Return whether the current step ignores ``within``."""
-    return _thread.step is not None and _thread.step.is_lifted
+def is_bound_lifted(line: int) -> bool:
+    """Return whether the current step ignores the ``within`` of a line."""
+    return _thread.step is not None and (_thread.step.is_lifted or line in _thread.step.lifted_lines)
 
 
 def exceed_bound() -> None:
@@ -89,7 +90,8 @@ class LimitRecorder:
     is_beyond = False
     error: ModelFault | None = None
 
-    def __init__(self, is_lifted: bool = False) -> None:
+    def __init__(self, is_lifted: bool = False, lifted_lines: Container[int] = ()) -> None:
+        self.lifted_lines = lifted_lines
         self.is_lifted = is_lifted
 
     def __enter__(self) -> LimitRecorder:

@@ -29,7 +29,6 @@ _FOR_ALL_SUBJECTS = (
     claims.disclaim_recovery,
 )
 _FOR_OWN_RULES = (
-    bounds.widen_spread,
     timing.break_ties,
     timing.name_repeated_durations,
     timing.give_durations,

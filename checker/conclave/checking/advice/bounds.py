@@ -1,4 +1,4 @@
-"""Suggestions on the bounds of a model: a wider spread, and ``within`` for a bound that is written as a guard."""
+"""Suggests ``within`` for a bound that is written as a guard."""
 
 import ast
 import linecache
@@ -6,12 +6,9 @@ from collections.abc import Iterator
 from traceback import walk_tb
 from types import FrameType, TracebackType
 
-from conclave.base.deadline import Cause
 from conclave.base.errors import Disabled
 from conclave.checking.advice.claims import PROGRESS
 from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.shrinking.changes import Change
-from conclave.language.data.counters import counter_types
 from conclave.language.diagnostics.source_positions import (
     SHIPPED_DIRS,
     is_checker_file,
@@ -21,26 +18,8 @@ from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 from conclave.semantics.frontend.source import covers_line
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
-
-_MAX_SPREAD = 32
-"""Ends the doubling if counters drift apart forever. With less, a wider spread that would help is not suggested."""
-
-
-def widen_spread(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
-    counters = counter_types(result.model)
-    if counters and verdict.cause is Cause.HORIZON and any(limit.kind is LimitKind.SPREAD for limit in verdict.limits):
-        yield _with_spread(2 * max(counter.spread for counter in counters) + 2)
-
-
-def _with_spread(spread: int) -> Suggestion:
-    def wider(verdict: Verdict) -> Suggestion | None:
-        return _with_spread(2 * spread) if verdict.cause is Cause.HORIZON and spread < _MAX_SPREAD else None
-
-    text = f"to let the counters move further apart, write Counter(spread={spread})"
-    return Suggestion(text, Change(spread=spread), f"spread={spread}", retry=wider)
 
 
 def declare_bound(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:

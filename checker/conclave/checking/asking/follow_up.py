@@ -35,6 +35,7 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
         max_states=max_states,
         is_bounded=request.is_bounded,
         widening_seconds=0,
+        is_follow_up=True,
         has_company=request.has_company,
         prefers_zones=request.prefers_zones,
         may_drop_messages=request.may_drop_messages,

@@ -33,6 +33,11 @@ class Check:
     def proofs(self) -> list[Verdict]:
         return [verdict for verdict in self.result.verdicts if verdict.is_proof]
 
+    @property
+    def widest_model(self) -> Model:
+        """The copy without bounds, if its search has ended."""
+        return self.result.model if self.result.counted is None else self.result.counted.model
+
     def explore(self, model: Model, names: Iterable[str], max_states: int | None = None) -> Run:
         """Search the compiled states. A proof depends on the answer, so it gets all the time that is left."""
         question = follow_up(self.request, model, names, max_states)

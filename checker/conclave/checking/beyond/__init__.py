@@ -3,8 +3,8 @@
 The *horizon* is the states in which a bound (``within``) cuts off a step. A bug may lie just behind it, or in a loop
 in which terms grow forever, so such verdicts are tested on two copies of the model:
 
-- The *counted model* has unbounded counters for the numbers that only grow, and ``within`` limits their spread.
-  ``counting.py`` searches it.
+- The *unbounded copy* saturates the numbers that only grow, and lacks their bounds. ``unbounded_copy.py`` makes it,
+  and ``unbounded_search.py`` searches it.
 - The *lifted model* ignores its bounds (``lifted/``), and has too many states to search. ``look.py`` takes walks in it,
   on which ``bad_states.py``, ``bad_prefixes.py`` and ``loops.py`` look for violations that are not spurious
   (``wider_bounds.py``). ``findings.py`` confirms and words what they find.

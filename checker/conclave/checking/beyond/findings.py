@@ -17,18 +17,14 @@ from conclave.checking.lifted.lifting import first_passed_bound
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, Walk
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
-from conclave.semantics.interpreter.growth import growing_variables, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.results.limits import LimitKind, describe_bounds
+from conclave.semantics.results.limits import ANY_SIZE, LimitKind, describe_bounds
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
-from conclave.semantics.traces.trace_text import join_with_and
+from conclave.semantics.traces.trace_text import describe_round, join_with_and
 
 ESCAPE_NOTE = "some run escapes from the loop of {}, but nothing in the model forces that"
-
-_ANY_SIZE = "of the sizes that were searched"
-"""What a run passes in a model that grows without a bound of its own."""
 
 
 class Findings:
@@ -57,7 +53,7 @@ class Findings:
             own = judge(self._verdict.property, replay_in(self._model, found.trace), is_trapped=False)
             if own.outcome is Outcome.VIOLATED:
                 return replace(self._revised(own, ""), reason=own.reason, is_shortest=not len(found.trace))
-        return self._revised(found, _ANY_SIZE)
+        return self._revised(found, ANY_SIZE)
 
     def of_loop(self, loop: Loop) -> Verdict:
         walk = loop.walk
@@ -69,12 +65,14 @@ class Findings:
         with suppress(OutOfWork):
             self._stepper.follow(unrolled, walk.moves(loop.start) * LATE_ROUND)
 
-        growth = self._describe_growth(loop) if found.trace.loop_start is not None else ""
+        growth = ""
+        if found.trace.loop_start is not None:
+            growth = describe_round(self._stepper.model, walk.vertices[loop.start].state, walk.last.state)
         bound = self._passed_bound(list(unrolled.steps()), is_certain=bool(growth))
         if not bound and self._verdict.cause is Cause.UNBOUNDED and loop.rounds is None:
             if not growth:
                 return self._without_bound(found)
-            bound = _ANY_SIZE
+            bound = ANY_SIZE
         if not bound:
             return self._verdict
         idle = [] if found.trace.loop_start is None else self._never_enabled(loop, unrolled)
@@ -136,20 +134,6 @@ class Findings:
         limits = self._verdict.limits
         spreads = [limit for limit in limits if limit.kind is LimitKind.SPREAD]
         return passed or describe_bounds(spreads if passed is None and spreads else limits)
-
-    def _describe_growth(self, loop: Loop) -> str:
-        model = self._stepper.model
-        before = loop.walk.vertices[loop.start].state
-        after = loop.walk.last.state
-        shapes = zip(model.variables, shape_of(model, before), shape_of(model, after), strict=True)
-        if histories := [f"{name} grows" for name, old, new in shapes if old != new]:
-            return join_with_and(histories)
-
-        changes = dict(growing_variables(model, before, after))
-        stored = {name: amount for name, amount in changes.items() if name not in model.networks}
-        shown = stored or {f"a number in {name}": amount for name, amount in changes.items()}
-        clauses = [f"{name} {'grows' if amount > 0 else 'falls'} by {abs(amount)}" for name, amount in shown.items()]
-        return join_with_and(clauses) if clauses else ""
 
     def _revised(self, found: Verdict, bound: str) -> Verdict:
         return replace(

@@ -1,6 +1,6 @@
 """Tests each proof up to a horizon on runs of the lifted model, which ignores its bounds.
 
-``look_beyond`` first repeats the counterexamples of the counted model. It then shares a fixed amount of work between
+``look_beyond`` first repeats the counterexamples of the unbounded model. It then shares a fixed amount of work between
 random walks, which are checked for bad states and prefixes, and the searches for loops (``loops.py``). Fair runs
 after a few faults follow, and random runs in machine code if the walks were still finding new states. If a number
 outgrows a type that may be extended, the search begins again with a wider one.
@@ -22,10 +22,10 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
-from conclave.checking.beyond.counting import Counted
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.sample import RANDOM_RUNS, Sample, WalkReport, walks_key
+from conclave.checking.beyond.unbounded_search import Unbounded
 from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
@@ -100,10 +100,10 @@ class _Obstacle(Exception):
     """No walk can be taken. The message says why."""
 
 
-def look_beyond(result: Run, sample: Sample, counted: Counted, background: Background) -> Iterator[Evidence]:
+def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: Background) -> Iterator[Evidence]:
     """Yield the runs beyond the horizon in which properties of the sample fail."""
     try:
-        search = _searched(result.model, sample, counted, background)
+        search = _searched(result.model, sample, unbounded, background)
     except _Obstacle as obstacle:
         yield f"no run beyond the horizon of the model was tried, since {obstacle}; check it with wider bounds, too"
         return
@@ -119,15 +119,15 @@ def look_beyond(result: Run, sample: Sample, counted: Counted, background: Backg
 
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
-    """Like ``look_beyond``, for verdicts that come from no plan, and so from no counted copy."""
+    """Like ``look_beyond``, for verdicts that come from no plan, and so from no unbounded copy."""
     sample = Sample(tuple(names), {}, is_brief=not has_within(result.model))
-    return decide(result, look_beyond(result, sample, Counted(), Background()))
+    return decide(result, look_beyond(result, sample, Unbounded(), Background()))
 
 
 def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
     """Take the walks in the interpreter. Return None if they meet a counterexample or an obstacle."""
     with suppress(_Obstacle):
-        search = _walked(model, sample, Counted())
+        search = _walked(model, sample, Unbounded())
         if not search.refuted:
             return WalkReport(search.is_out_of_work, search.ranges)
     return None
@@ -154,13 +154,13 @@ def start_compiled_runs(model: Model, sample: Sample, background: Background) ->
         background.start(compiled_runs(model, sample.ranges, names))
 
 
-def _searched(model: Model, sample: Sample, counted: Counted, background: Background) -> "_Search":
+def _searched(model: Model, sample: Sample, unbounded: Unbounded, background: Background) -> "_Search":
     report: WalkReport | None = None
     if background.is_available:
         walks = walks_key(model, sample)
         if not background.has_answered(walks):  # else this process has nothing to do meanwhile
             start_compiled_runs(model, sample, background)
-        if not counted.counterexamples:  # walks that were taken ahead have not repeated them
+        if not unbounded.counterexamples:  # walks that were taken ahead have not repeated them
             report = background.answer(walks)
 
     if report is not None:
@@ -168,7 +168,7 @@ def _searched(model: Model, sample: Sample, counted: Counted, background: Backgr
         search = _Search(model, Stepper(_lifted(model, sample), Work(inf), ()), sample)
         has_more_states = report.is_out_of_work
     else:
-        search = _walked(model, sample, counted)
+        search = _walked(model, sample, unbounded)
         has_more_states = search.is_out_of_work
 
     if has_more_states:
@@ -182,14 +182,14 @@ def _state_properties(model: Model, sample: Sample) -> list[Property]:
     return [prop for prop in states if not prop.is_witness and not isinstance(prop.function, Refinement)]
 
 
-def _walked(model: Model, sample: Sample, counted: Counted) -> "_Search":
+def _walked(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
     with logged(RANDOM_RUNS, model) as entry:
-        search = _walked_with_room(model, sample, counted)
+        search = _walked_with_room(model, sample, unbounded)
     entry.answer = "a violation" if search.refuted else "no violation"
     return search
 
 
-def _walked_with_room(model: Model, sample: Sample, counted: Counted) -> "_Search":
+def _walked_with_room(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
     """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
     work = Work(_WORK_FOR_COUNTERS if sample.is_brief else _WORK)
     lifted = _lifted(model, sample)
@@ -198,7 +198,7 @@ def _walked_with_room(model: Model, sample: Sample, counted: Counted) -> "_Searc
     while True:
         try:
             search = _Search(model, Stepper(lifted, work, extensible), sample)
-            search.adopt(counted)
+            search.adopt(unbounded)
             search.run()
             search.run_until_settled()
         except OutOfWork:
@@ -267,19 +267,17 @@ class _Search:
         """Whether the work has ended while the walks still met new states."""
         return self._stepper.work.steps < 0
 
-    def adopt(self, counted: Counted) -> None:
-        """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""
+    def adopt(self, unbounded: Unbounded) -> None:
+        """Repeat and judge runs of the unbounded copy. That is not paid from the work of the search."""
         with self._stepper.work.separately(inf):
-            for name, trace in counted.counterexamples.items():
+            for name, trace in unbounded.counterexamples.items():
                 walk = self._stepper.imitate(trace)
                 for search in self._safety.values():
                     if search.found is None:
                         search.inspect(walk)
                 if name in self._liveness and trace.loop_start is not None and len(walk.edges) == len(trace):
-                    loops = self._liveness[name]
-                    examine = loops.examine_trapped if counted.is_exact else loops.examine
                     with suppress(ModelFault):
-                        examine(walk, trace.loop_start)
+                        self._liveness[name].examine_trapped(walk, trace.loop_start)
                     self._adopted.add(name)
 
     def run(self) -> None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.checking.asking.background import Background, Job
 from conclave.checking.asking.search import Check
-from conclave.checking.asking.unknown import memory_note
+from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.sample import Sample, WalkReport, walks_key
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
@@ -29,7 +29,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.widened_model import has_within
 
 if TYPE_CHECKING:
-    from conclave.checking.beyond.counting import Counted
+    from conclave.checking.beyond.unbounded_search import Unbounded
 
 
 def beyond_horizon(check: Check) -> Iterator[Evidence]:
@@ -57,7 +57,7 @@ def start_first_walks(check: Check) -> None:
         return
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
-    # For LTL the counted copy comes first, and may leave nothing to sample.
+    # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_within(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         _start_walks(request, check.background)
 
@@ -112,52 +112,35 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
     names = _names_to_test(request, result)
     if not names or not _may_look_beyond(request):
         return
-    from conclave.checking.beyond.counting import counted_evidence
+    from conclave.checking.beyond.unbounded_search import Unbounded, check_unbounded, unbounded_evidence
 
-    counted = _check_counted(request, result, names, background)
-    if counted.is_cut_short or counted.is_interrupted or request.deadline.remaining == 0:
-        yield CutShort(counted.is_interrupted)
-    if counted.lacked_memory:
+    is_over = result.interrupted or request.deadline.remaining == 0
+    unbounded = Unbounded() if is_over else check_unbounded(request, result, names)
+    if unbounded.is_cut_short or unbounded.is_interrupted or request.deadline.remaining == 0:
+        yield CutShort(unbounded.is_interrupted)
+    if unbounded.run is not None and ran_out_of_memory(unbounded.run):
         yield memory_note(request, "the search beyond the horizon")
 
     walked: list[Evidence] = []
-    if unproved := [name for name in names if name not in counted.proved]:
+    if unproved := [name for name in names if name not in unbounded.proved]:
         from conclave.checking.beyond.look import look_beyond
 
-        is_covered = {*unproved} <= {*counted.holding, *counted.counterexamples}
-        sample = _sample(request, result, unproved, counted, is_brief or is_covered)
+        is_covered = {*unproved} <= {*unbounded.holding, *unbounded.counterexamples}
+        sample = _sample(request, result, unproved, unbounded, is_brief or is_covered)
         try:
             with interruptible(request.deadline):
-                if not result.interrupted and not counted.is_interrupted:
-                    walked += look_beyond(result, sample, counted, background)
+                if not result.interrupted and not unbounded.is_interrupted:
+                    walked += look_beyond(result, sample, unbounded, background)
         except GaveUp as problem:
             yield CutShort(problem.cause is Cause.INTERRUPT and request.deadline.remaining != 0)
     yield from walked
-    yield from counted_evidence(decide(result, walked), names, counted)
+    yield from unbounded_evidence(decide(result, walked), names, unbounded)
 
 
-def _sample(request: Request, result: Run, names: Collection[str], counted: Counted, is_covered: bool) -> Sample:
+def _sample(request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool) -> Sample:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
-    return Sample(tested, counted.ranges, is_brief=is_covered or result.is_unbounded or not has_within(result.model))
-
-
-def _check_counted(request: Request, result: Run, names: list[str], background: Background) -> Counted:
-    from conclave.checking.beyond.counting import Counted, counted_copy
-
-    if result.interrupted or request.deadline.remaining == 0:
-        return Counted()
-    copy = counted_copy(request, result, names)
-    if copy is None:
-        return Counted()
-
-    if background.is_available and not copy.may_cover:  # else the search decides which walks are needed, if any
-        from conclave.checking.beyond.look import report_on_walks
-
-        sample = _sample(request, result, names, copy.blank, is_covered=False)
-        walks = partial(report_on_walks, result.model, sample)
-        background.start(Job(walks_key(result.model, sample), result.model, walks))
-    return copy.check(request)
+    return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not has_within(result.model))
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

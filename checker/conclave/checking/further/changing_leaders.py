@@ -1,12 +1,17 @@
 """Without ``leader_of``, recovery lets leaders take turns. Says if they do, unless the model has ``takes_turns``."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
 from conclave.language.data.sizes import resized
+from conclave.language.formulas.formula import Formula
+from conclave.language.properties import TemporalProperty
 from conclave.language.rules import Pace
+from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import LASTING_LEADER, takes_turns_by_default
 
@@ -14,18 +19,27 @@ _MAX_STATES = 2_000_000
 """Some seconds. No verdict depends on the answer."""
 
 
+def lasting_recovery(request: Request) -> Sequence[tuple[TemporalProperty, Formula]]:
+    """Return the stronger form of recovery, if it will be asked. Zones decide it while they have their graph."""
+    if request.is_follow_up or "recovery" not in request.selection.names or not takes_turns_by_default(request.model):
+        return ()
+    return select_properties(resized(request.model, {LASTING_LEADER: 1}), ["recovery"]).temporal
+
+
 def changing_leaders(check: Check) -> Iterator[Evidence]:
     proof = next((proof for proof in check.proofs if proof.property == "recovery"), None)
     if proof is None or not takes_turns_by_default(check.result.model):
         return
-    from conclave.checking.further.near_ties import counted_copies
 
-    model = next(counted_copies(check), check.result.model)  # a bound on the terms would end the changes
-    found = check.explore(resized(model, {LASTING_LEADER: 1}), [proof.property], _MAX_STATES)
-    if found.interrupted:
-        yield CutShort(is_interrupted=True)
-    lasting = found.verdict(proof.property)
-    if proof.property in found.violated and lasting.trace is not None:
+    lasting = check.result.lasting_leader
+    if lasting is None or lasting.horizon:
+        model = resized(check.widest_model, {LASTING_LEADER: 1})  # a bound on the terms would end the changes
+        found = check.explore(model, [proof.property], _MAX_STATES)
+        lasting = found.verdict(proof.property)
+        if found.interrupted:
+            yield CutShort(is_interrupted=True)
+
+    if lasting.outcome is Outcome.VIOLATED and lasting.trace is not None:
         loop = lasting.trace.steps[lasting.trace.loop_start :]
         names = sorted({step.rule.method for step in loop if step.rule.timing is not Pace.TICK})
         reason = f"the leader may change forever, by {join_with_and(names)}"

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 from copy import copy
 from dataclasses import replace
-from itertools import chain
 from math import ceil
 
 from conclave.base.deadline import Cause
@@ -16,20 +15,18 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
-from conclave.checking.beyond.widening import widened_copies
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Figure, SkippedNearTies, if_cut_short
 from conclave.checking.further.tied_outages import known_figure
 from conclave.checking.questions import uses_zones
 from conclave.checking.saved.replaying import replay_of_copy
-from conclave.language.data.lifted_bounds import is_counted
+from conclave.language.data.lifted_bounds import replaces_bounds
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.expansion import ONLY_UNTIED
 from conclave.language.timeouts.parameters import LEADER_WITHIN, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.outage import TIME_LIMIT, Failover
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -102,15 +99,10 @@ def _answers(check: Check, found: Run | None, names: list[str]) -> Iterator[Evid
     for verdict in map(found.verdict, names):
         if not _is_answer(found, verdict):
             continue
-        if verdict.is_proof or not _is_copy(check, found):
+        if verdict.is_proof or not replaces_bounds(found.model):
             yield Answer(verdict, Carries.RUNS | Carries.DOUBTS)
         elif has_run(verdict) and (replayed := replay_of_copy(check.result, found, verdict)) is not None:
             yield Answer(replayed, Carries.RUNS)
-
-
-def _is_copy(check: Check, found: Run) -> bool:
-    """Return whether a search has counters in place of the bounded numbers."""
-    return is_counted(found.model) and not is_counted(check.result.model)
 
 
 def _assuming(check: Check, kind: AssumptionKind) -> list[str]:
@@ -146,22 +138,12 @@ def _keeps_limit(coarse: Failover | None, finer: Failover | None, limit: float) 
 
 
 def _search_finer(check: Check, names: list[str], prefers_zones: bool) -> Run | None:
-    for model in chain(counted_copies(check), [check.result.model]):
-        with suppress(ModelMistake, UsageError):  # the copy may be refused, and a Timer allows no finer tick
-            has_zones = prefers_zones and _allows_zones(check, model, names)
-            tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
-            return _explore(check, _with_tick(model, tick), names, has_zones)
+    model = check.widest_model  # a bound ends split votes early
+    with suppress(ModelMistake, UsageError):  # a Timer allows no finer tick
+        has_zones = prefers_zones and _allows_zones(check, model, names)
+        tick = exact(timing_of(model).resolution) / (_PARTS_FOR_ZONES if has_zones else _PARTS_FOR_TICKS)
+        return _explore(check, _with_tick(model, tick), names, has_zones)
     return None
-
-
-def counted_copies(check: Check) -> Iterator[Model]:
-    """A ``within`` ends split votes early, and counters do not."""
-    result = check.result
-    has_bound = any(limit.kind is LimitKind.WITHIN for verdict in result.verdicts for limit in verdict.limits)
-    if result.counted is not None and result.counted.is_complete:
-        yield result.counted.model
-    elif has_bound and not check.request.is_bounded:
-        yield from filter(is_counted, widened_copies(result, 1))
 
 
 def _allows_zones(check: Check, model: Model, names: list[str]) -> bool:

@@ -13,9 +13,7 @@ from conclave.checking.asking.unknown import remedy_for, starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
 from conclave.language.data.sizes import resized
-from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
-from conclave.language.rules import Pace
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import LASTING_FAULTS, fairness_for_starvation
 from conclave.semantics.requests.request import Request
@@ -23,7 +21,7 @@ from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.scope_text import Method, belongs_to_environment
+from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, describe_starvation
 
@@ -52,6 +50,8 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
     budgets = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
     budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}  # else no timeout has to wait
     proofs = proofs_against_starvation(request, result)
+    if not proofs and result.counted is not None and max(budgets.values(), default=own) == own:
+        proofs = proofs_against_starvation(request, result.counted)
     if not budgets or (proofs and _covers_all_runs(request, result, proofs, max(budgets.values()))):
         return
 
@@ -87,11 +87,13 @@ def _ask_about_starvation(
 ) -> Verdict | None:
     """Search only if nothing has answered up to the horizon. ``proofs`` are those with ``budget`` early timeouts."""
     question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
-    if proofs and not may_wait_for_counting(request.model):  # the proof may come from the counted copy
-        is_counted = budget == budget_of(request.model) and proofs[0].property in result.holding_with_counters
-        return _look_beyond(question, proofs[0], is_brief=is_counted)
+    if proofs:
+        is_unbounded = budget == budget_of(request.model) and proofs[0].property in result.holding_with_counters
+        return _look_beyond(question, proofs[0], is_brief=is_unbounded)
     if result.starvation is not None:
         return _look_beyond(question, result.starvation, is_brief=False)
+    if result.counted is not None and budget == budget_of(request.model):  # it has all runs of the model
+        question = replace(question, model=result.counted.model)
     return search_starvation(question, partial(_ask_and_look, ask))
 
 
@@ -146,25 +148,19 @@ def _is_about_all_runs(verdict: Verdict) -> bool:
 
 
 def proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
-    """Some engines show ``none_starves`` along with a temporal property, unless a repair may end the loop."""
-    if fairness_for_starvation(request.model):
-        return []
+    """Some engines show ``none_starves`` along with a temporal property. If a repair may end the loop, zones do."""
     temporal = {prop.name for prop, _ in request.selection.temporal}
     proofs = [verdict for verdict in result.verdicts if verdict.property in temporal and verdict.is_proof]
+    if fairness_for_starvation(request.model):
+        proofs = [proof for proof in proofs if proof.extent.unit == "zone"]
     return [proof for proof in proofs if proof.engine in (EXPLORER, POR, BDD) and not proof.is_met_initially]
 
 
 def _covers_all_runs(request: Request, result: Run, proofs: list[Verdict], budget: int) -> bool:
-    """A bound may end the loop, too, unless the counted copy has a proof with the same early timeouts."""
+    """A bound may end the loop, too, unless the unbounded copy has a proof with the same early timeouts."""
     is_cut = any(limit.kind is LimitKind.WITHIN for proof in proofs for limit in proof.limits)
     if request.is_bounded or not is_cut:
         return True
-    counted = [result.holding_with_counters.get(proof.property, proof) for proof in proofs]
-    is_counted = not any(proof.horizon for proof in counted)
-    return is_counted and budget == budget_of(request.model) and not may_wait_for_counting(request.model)
-
-
-def may_wait_for_counting(model: Model) -> bool:
-    """In the counted copy, a step that only counts has no effect, and no timeout waits for it. A delivery has one."""
-    own = (rule for rule in model.rules if rule.network is None and not belongs_to_environment(rule))
-    return any(rule.delays_timeouts or rule.timing is Pace.PROMPT for rule in own)
+    unbounded = [result.holding_with_counters.get(proof.property, proof) for proof in proofs]
+    is_unbounded = all(proof.is_proof and not proof.horizon for proof in unbounded)
+    return is_unbounded and budget == budget_of(request.model)

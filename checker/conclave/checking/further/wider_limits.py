@@ -19,12 +19,13 @@ from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Answer, Carries, CutShort, Doubt, Evidence, Ran, Widened
 from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.checking.sizes.sizing import with_room_for_widening
-from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened
+from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened, lifted_lines
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.assumptions import AssumptionKind, gained
 from conclave.semantics.results.cutoffs import HORIZON_KINDS, CutoffKind, describe_cutoffs
@@ -48,7 +49,7 @@ def wider_limits(check: Check, run_check: Ask) -> Iterator[Evidence]:
 
 class _Widening:
     def __init__(self, check: Check, run_check: Ask) -> None:
-        self._request = check.request
+        self._request = replace(check.request, model=check.result.model)
         self._engine = check.engine
         self._run_check = run_check
         self._first = check.result
@@ -97,7 +98,7 @@ class _Widening:
 
         refutations = [*self._refutations(found, names, factor)]
         for name in (name for name in names if not self._first.verdict(name).lacks_witness):
-            stop = _why_no_proof(found, name)
+            stop = _why_no_proof(self._request, found, name)
             yield Widened(found.verdict(name), factor, is_demanded=True) if stop is None else self._unmet(name, stop)
         yield from refutations
         if found.is_complete:
@@ -131,7 +132,7 @@ class _Widening:
 
         has_rules = Traits.of(self._first.model).has_editable_rules
         try:
-            models = self._wider_models(factor) if has_rules else self._wider_subject(factor, deadline)
+            models = self._wider_models(names, factor) if has_rules else self._wider_subject(factor, deadline)
         except GaveUp as problem:
             return all_unknown(request, engine, stop_with_remedy(problem.cause, problem))
 
@@ -156,14 +157,15 @@ class _Widening:
             return filter(None, [Checker.of(self._first.model).widened(self._first, factor)])
         return ()
 
-    def _wider_models(self, factor: int) -> Iterator[Model]:
+    def _wider_models(self, names: list[str], factor: int) -> Iterator[Model]:
         first = self._first
         model = first.model
         copies = iter([model])
-        if model.counting or any(verdict.horizon for verdict in first.verdicts):  # a longer stall needs more room, too
+        # A longer stall needs more room, too.
+        if model.counting or first.counted is not None or any(verdict.horizon for verdict in first.verdicts):
             from conclave.checking.beyond.widening import widened_copies
 
-            copies = widened_copies(first, factor)
+            copies = widened_copies(self._request, first, names, factor)
         extra_stall = (factor - 1) * longest_stall(model) if has_default_stall(model) else 0
         for copy in copies:
             with suppress(ModelMistake):  # the stall may have too many ticks
@@ -173,7 +175,7 @@ class _Widening:
     def _wider_proofs(self, result: Run, found: Run, names: list[str], factor: int) -> Iterator[Evidence]:
         if result.costs or result.chances:  # these figures are about the first limits
             return
-        proved = [name for name in names if _why_no_proof(found, name) is None]
+        proved = [name for name in names if _why_no_proof(self._request, found, name) is None]
         wider = [found.verdict(name) for name in proved if _covers(found.verdict(name), result.verdict(name))]
         yield from (Widened(proof, factor) for proof in wider)
         if wider and found.is_complete:
@@ -204,7 +206,7 @@ class _Widening:
             from conclave.checking.saved.replaying import replay_of_copy
 
             replayed = replay_of_copy(self._first, found, verdict)
-            if replayed is not None or ignores_bounds(copy) or ceilings_of(copy):
+            if replayed is not None or ignores_bounds(copy) or ceilings_of(copy) or lifted_lines(copy):
                 return replayed
 
         # No single run shows a dead end or a trap, but this copy has only real runs.
@@ -216,7 +218,7 @@ def _is_open_at_horizon(verdict: Verdict) -> bool:
     return verdict.cause is Cause.HORIZON and bool(verdict.horizon)
 
 
-def _why_no_proof(found: Run, name: str) -> Stop | None:
+def _why_no_proof(request: Request, found: Run, name: str) -> Stop | None:
     """Return None if a stage has a proof that is about the user's model."""
     verdict = found.verdict(name)
     failure = next((other for other in found.verdicts if other.outcome is Outcome.MODEL_ERROR), None)
@@ -229,7 +231,7 @@ def _why_no_proof(found: Run, name: str) -> Stop | None:
     if is_widened(found.model):
         from conclave.checking.beyond.widening import may_end_early
 
-        if may_end_early(found.model, verdict):
+        if may_end_early(request, found.model, verdict):
             return Stop(Cause.HORIZON, "a range may end with the bound; raise the bound in the model, or remove it")
     return None
 

@@ -32,13 +32,7 @@ def out_of_range_hint(trace: Trace) -> str:
         return ""
 
     # The error does not name the number, so it is inferred from its type and from the assignment's target.
-    target: ast.expr
-    if isinstance(statement, ast.AugAssign):
-        target = statement.target
-        value: ast.expr = ast.BinOp(target, statement.op, statement.value)
-    else:
-        target = statement.targets[0]
-        value = statement.value
+    target = statement.target if isinstance(statement, ast.AugAssign) else statement.targets[0]
     history = [_numbers_in(trace, step.before) for step in trace.steps]
     written = _attribute_names(target)
     numbers = [number for number in history[0] if number.type == error.type and written and written <= {*number.names}]
@@ -52,18 +46,7 @@ def out_of_range_hint(trace: Trace) -> str:
     problem = f"{' or '.join(names)} cannot hold {error.number}"
     if not _only_grow(numbers, history) or error.number < error.type.least or len(names) > 1:
         return f"{problem}. If that value is intended, declare it with at least {wider}"
-
-    field = numbers[0].names[-1]
-    if field in written:
-        assigned = value
-    else:
-        assigned = fields.get(field, ast.Name(f"new_{field}"))
-    bound = ast.unparse(ast.Compare(assigned, [ast.LtE()], [ast.Constant(error.type.most)]))
-    return (
-        f"{problem}, and only grows in this run. To bound the model, write within({bound}) before line "
-        f"{statement.lineno}. Or, if the number is only compared, copied and increased, declare Term = Counter() "
-        f"and use it in place of {error.type}"
-    )
+    return f"{problem}, and only grows in this run. If it has no limit, declare it as int in place of {error.type}"
 
 
 def _only_grow(numbers: list[_Number], history: list[dict[_Number, int | None]]) -> bool:

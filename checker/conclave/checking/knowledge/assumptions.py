@@ -7,7 +7,7 @@ from pathlib import Path
 
 from conclave.base.errors import ConclaveError, Position
 from conclave.checking.knowledge.findings import LINK_STATE, OBSERVERS, Finding, Use, findings_in
-from conclave.language.data.lifted_bounds import COUNTED, LIFTED
+from conclave.language.data.lifted_bounds import IN_PLACE_OF_BOUNDS, LIFTED
 from conclave.language.data.sizes import SIZES, size_overrides
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.diagnostics.warnings import with_own_warnings
@@ -37,7 +37,7 @@ def watching_compiler(model: Model) -> Iterator[list[CompiledSteps]]:
 
     def keep(compiled: CompiledSteps) -> None:
         other = compiled.model
-        if {COUNTED, LIFTED} & (size_overrides(other).keys() - size_overrides(model).keys()):
+        if {IN_PLACE_OF_BOUNDS, LIFTED} & (size_overrides(other).keys() - size_overrides(model).keys()):
             return
         if type(other) is type(model) and {**other.parameters, SIZES: None} == {**model.parameters, SIZES: None}:
             latest[:] = [compiled]

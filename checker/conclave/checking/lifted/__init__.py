@@ -5,5 +5,5 @@ and ``deletion.py`` shortens them. ``goal_walks.py`` asks whether a goal that th
 
 ``induction.py`` proves that a loop with growing numbers repeats forever, by ``linear_numbers.py``. ``choices.py`` tells
 whether a step is disabled only because a range ends. ``named_numbers.py`` and ``enumerations.py`` execute a run with
-larger numbers and longer ranges. ``number_flow.py`` guesses which numbers could be counters.
+larger numbers and longer ranges.
 """

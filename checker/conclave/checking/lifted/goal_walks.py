@@ -7,7 +7,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.lifted.named_numbers import Named, bounds_of, named_values, raised, widening_numbers
 from conclave.checking.lifted.stepper import TypeTooSmall, check_room
-from conclave.language.data.lifted_bounds import UNBOUNDED, ignores_bounds, is_counted
+from conclave.language.data.lifted_bounds import UNBOUNDED, ignores_bounds
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -45,7 +45,7 @@ class WidenedModel:
 
     def _build(self) -> None:
         with raised(self._narrow, self.numbers, _AMOUNT) as wide:
-            lifted = lift(wide, self._ranges) if self.is_lifted and not is_counted(wide) else None
+            lifted = lift(wide, self._ranges) if self.is_lifted else None
             self.model = absolute_model(lifted or wide) if wide.counting else lifted or wide
         sizes = extensible_ranges(lifted) | extensible_capacities(lifted) if lifted else {}
         self._extensible = {name: size for name, size in sizes.items() if name not in self._ranges}

@@ -11,8 +11,6 @@ from typing import Any
 
 from conclave.engines.counterexamples.confirm import strongly_fair
 from conclave.language.classes.marks import RULE_MARK, put_mark
-from conclave.language.data.lifted_bounds import LEAST_SPREAD
-from conclave.language.data.sizes import resized
 from conclave.language.election import with_probability_1
 from conclave.language.model import Model
 from conclave.language.rules import RuleMark
@@ -28,7 +26,6 @@ class Change:
     strong: the rules that become strongly fair.
     marks: other decorators for some of its methods.
     definition: one more line of its class.
-    spread: the least spread of its counters.
     """
 
     budgets: tuple[tuple[str, int], ...] = ()
@@ -36,7 +33,6 @@ class Change:
     strong: tuple[str, ...] = ()
     marks: tuple[tuple[str, RuleMark], ...] = ()
     definition: str = ""
-    spread: int = 0
 
     def bind(self, model: Model) -> Model:
         cls: Any = type(model)
@@ -45,7 +41,7 @@ class Change:
         if self.removed or self.strong:
             cls = self._with_changed_rules(cls)
         changed: Model = cls(**{**model.parameters, **dict(self.budgets)})
-        return resized(changed, {LEAST_SPREAD: self.spread}) if self.spread else changed
+        return changed
 
     def _with_changed_members(self, base: Any) -> Any:
         members = {name: _marked_copy(getattr(base, name), mark) for name, mark in self.marks}

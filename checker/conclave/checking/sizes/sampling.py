@@ -31,8 +31,9 @@ from conclave.language.timeouts.waits import ticks_of
 from conclave.semantics.compiler.checks import may_interpret_first
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
-from conclave.semantics.interpreter.swarm import random_run
+from conclave.semantics.interpreter.swarm import random_run, run_without_faults
 from conclave.semantics.interpreter.waiting import prolonged
+from conclave.semantics.traces.trace import Trace
 
 _RUNS = 6
 _RUN_LENGTH = 80
@@ -44,6 +45,9 @@ _TIMED_RUN_LENGTH = 150
 """Enough for an election among five nodes and ten heartbeats with their replies."""
 _MAX_BACKLOG = 32
 """Enough for an election timeout of twenty heartbeats."""
+_GROWING_RUN_LENGTH = 400
+_MANY_VALUES = 12
+"""Nodes, votes and hops have fewer in a model that can be searched."""
 _MAX_SIZE = 16
 """A size that needs more may well grow forever, which the search for sizes has to find out."""
 
@@ -134,3 +138,20 @@ def _first_overflow(model: Model, runs: int, length: int) -> Overflow | None:
             if outcome is not None and isinstance(outcome.fault, Overflow):
                 return outcome.fault
     return None
+
+
+def keeps_growing(overflowed: Trace) -> bool:
+    """Guess whether the ``int`` that overflows at the end of a run goes on in small steps, as a term does."""
+    from conclave.semantics.interpreter.number_slots import slot_values
+    from conclave.semantics.interpreter.remembering import RememberingInterpreter
+
+    model = with_large_sizes(overflowed.model)
+    seen = {value for state in overflowed.states for _, value in slot_values(model, state)}
+    with suppress(ModelFault, ModelMistake):
+        run = run_without_faults(RememberingInterpreter(model), overflowed.states[-1], Random(0))
+        for state, _ in islice(run, _GROWING_RUN_LENGTH):
+            check_deadlines()
+            seen.update(value for _, value in slot_values(model, state))
+            if len(seen) >= _MANY_VALUES:
+                return True
+    return False

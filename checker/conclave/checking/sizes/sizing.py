@@ -1,14 +1,15 @@
 """Finds the sizes that a model leaves open, by searching again with larger sizes after each overflow.
 
 A search without overflow gives the same verdicts and counts as every larger size would. A search with an overflow
-decides only the violations that it has found.
+decides only the violations that it has found. If an ``int`` grows forever, the explorer saturates it
+(``saturation.py``), or else gives it a bound.
 """
 
 from __future__ import annotations
 
 import ast
 from bisect import bisect_left
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from math import perm
@@ -16,11 +17,20 @@ from math import perm
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
-from conclave.checking.asking.unknown import stop_with_remedy
+from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall
 from conclave.checking.sizes.growth_text import describe_growth
-from conclave.checking.sizes.sampling import backlog_of_stalls, with_room_for_nodes, with_sampled_sizes
+from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.language.data.domains import Domain, is_unbounded
+from conclave.language.data.lifted_bounds import (
+    CHOSEN_BOUND,
+    FIRST_BOUND,
+    SATURATED,
+    chosen_bounds,
+    first_gap,
+    is_saturated,
+    replaces_bounds,
+)
 from conclave.language.data.sizes import (
     INFINITE_SIZE,
     INITIAL_SIZE,
@@ -38,13 +48,14 @@ from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.compiler.tabulation import WITHOUT_DIVISION
 from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.pumping import find_pump
+from conclave.semantics.traces.pumping import Pump, PumpingResult, find_pump
 
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
@@ -103,7 +114,7 @@ def with_room_for_widening(copy: Model, original: Model, factor: int) -> Model:
     sizes = _values(original)
     backlog = backlog_of_stalls(original) if has_default_stall(original) else {}
     guesses = {name: min(factor * length, MAX_CAPACITY) for name, length in backlog.items() if name in sizes}
-    if INT_SIZE in sizes:
+    if INT_SIZE in sizes and not is_saturated(copy):
         guesses[INT_SIZE] = factor * sizes[INT_SIZE]
 
     larger = {name: guesses[name] for name, size in _values(copy).items() if guesses.get(name, 0) > size}
@@ -129,13 +140,25 @@ def suggest_sizes(request: Request, result: Run) -> Run:
 
 
 def _sizing_request(request: Request) -> Request:
-    return replace(request, properties=(NO_MODEL_ERROR.name,), options={}, on_verdict=None, max_states=_SIZING_STATES)
+    return replace(
+        request,
+        properties=(NO_MODEL_ERROR.name,),
+        options={},
+        on_verdict=None,
+        max_states=_SIZING_STATES,
+        ends_growth=False,
+    )
 
 
 class _SizeSearch:
     """Repeated searches of one configuration. With ``grows_given``, sizes given in the model may grow too."""
 
-    def __init__(self, request: Request, engine: str, grows_given: bool = False) -> None:
+    def __init__(
+        self, request: Request, engine: str, grows_given: bool = False, call: Callable[[Request], Run] | None = None
+    ) -> None:
+        """``call`` searches in place of the engine."""
+        self._call = call
+        self._ends_growth = engine == EXPLORER and call is None and not grows_given and _may_end_growth(request)
         self._request = request
         self._engine = engine
         self._grows_given = grows_given
@@ -147,6 +170,14 @@ class _SizeSearch:
         """The reason why no size suffices, once that is known."""
 
     def check(self) -> Run:
+        model = self._request.model
+        if self._ends_growth and is_saturated(model):
+            if (saturated := self._saturated(model)) is not None:
+                return saturated
+            if replaces_bounds(model):
+                return all_unknown(self._request, EXPLORER, Stop(Cause.UNBOUNDED, "its numbers cannot be saturated"))
+            self._request = replace(self._request, model=resized(model, {SATURATED: 0}))
+
         result = self._first_search()
         try:
             return self._enlarge_until_enough(result)
@@ -227,10 +258,22 @@ class _SizeSearch:
                 return self._probe(result, overflow.problem)
 
             # If the trace has a loop that can be repeated forever, no size suffices.
+            may_saturate = self._ends_growth and SATURATED not in size_overrides(result.model)
             with interruptible(self._request.deadline):
-                growth = find_pump(trace, overflow)
-            if growth.pump is not None:
-                return self._probe(result, describe_growth(growth.pump, result.model))
+                is_growing = may_saturate and overflow.size.name == INT_SIZE and keeps_growing(trace)
+                growth = PumpingResult() if is_growing else find_pump(trace, overflow)
+            pump = growth.pump
+            if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
+                saturated = self._saturated(resized(result.model, {SATURATED: first_gap(result.model)}))
+                if saturated is not None:
+                    return saturated
+                result = replace(result, model=resized(result.model, {SATURATED: 0}))
+                continue
+            if pump is not None:
+                if not self._ends_growth or pump.size.keyword or pump.slot in chosen_bounds(result.model):
+                    return self._probe(result, describe_growth(pump, result.model))
+                result = self._search(_with_bound(result.model, pump, overflow))
+                continue
 
             size = overflow.size
             key = next((s for s in self._minimum if s.name == size.name), size)
@@ -248,11 +291,26 @@ class _SizeSearch:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
                 reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
+                if mistake.remedy == WITHOUT_DIVISION:
+                    reason = f"{mistake.position}: {mistake.problem}; {mistake.remedy}"
                 return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
 
         if failed is not None:
             return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
         return self._with_violations(result)
+
+    def _saturated(self, model: Model) -> Run | None:
+        """The violations that are known have the shorter runs."""
+        from conclave.checking.sizes.saturation import CannotSaturate, check_saturated
+
+        def sized(request: Request, call: Callable[[Request], Run] | None) -> Run:
+            return _SizeSearch(request, EXPLORER, call=call).check()
+
+        report = None if self._request.on_verdict is None else self._report
+        with suppress(CannotSaturate):
+            found = check_saturated(replace(self._request, model=model, on_verdict=report), sized)
+            return replace(found, verdicts=tuple(self._violated.get(v.property, v) for v in found.verdicts))
+        return None
 
     def _search_larger(self, model: Model, needed: Mapping[str, int], overflowed: Size) -> Run:
         """Search with headroom, or with the exact sizes if larger types do not compile."""
@@ -289,7 +347,7 @@ class _SizeSearch:
     def _search(self, model: Model, **changes: object) -> Run:
         report = None if self._request.on_verdict is None else self._report
         request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
-        result = call_engine(request, self._engine)
+        result = call_engine(request, self._engine) if self._call is None else self._call(request)
         self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
         return result
 
@@ -343,6 +401,8 @@ class _SizeSearch:
             earlier = self._violated.get(verdict.property)
             if verdict.outcome is not Outcome.UNKNOWN or earlier is None or earlier.trace is None:
                 return verdict
+            if self._call is not None or chosen_bounds(result.model):  # its numbers need not fit
+                return earlier
             return replace(earlier, trace=replay_in(result.model, earlier.trace))
 
         if result.figures is not None:
@@ -352,7 +412,7 @@ class _SizeSearch:
             is_enough = Outcome.HOLDS in errors and self._engine != BDD  # BDDs may ignore capacities
 
         sizes: tuple[str, ...] = ()
-        if is_enough and not self._growth_reason:
+        if is_enough and not self._growth_reason and self._call is None:
             sizes = tuple(describe_sizes(result.model))
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
 
@@ -361,6 +421,22 @@ def _may_guess(request: Request) -> bool:
     """Spare room costs a search little, unless whole states are written to files or sent to other machines."""
     is_in_memory = not any(map(request.options.get, ("disk", "checkpoint", "cluster")))
     return is_in_memory and Traits.of(request.model).has_compiled_steps
+
+
+def _may_end_growth(request: Request) -> bool:
+    """The other options are about the states and runs of the model as it is."""
+    options = {name for name, value in request.options.items() if value}
+    return (
+        request.ends_growth and Traits.of(request.model).has_editable_rules and options <= {"exhaustive", "no_symmetry"}
+    )
+
+
+def _with_bound(model: Model, pump: Pump, overflow: Overflow) -> Model:
+    """A number that starts high or takes large steps gets room for a few."""
+    bound = FIRST_BOUND if overflow.needed <= FIRST_BOUND + 1 else 4 * (overflow.needed - 1)
+    sign = 1 if pump.size.name == INT_SIZE else -1
+    room = max(_values(model)[pump.size.name], 1 << bound.bit_length())
+    return resized(model, {CHOSEN_BOUND + pump.slot: sign * bound, pump.size.name: room})
 
 
 def _guess_capacities(model: Model) -> dict[str, int]:

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
@@ -130,8 +131,13 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
-    trace = exploration.trace(exploration.search.first_violation[k])
-    return confirm_violation(verdict_builder_for(exploration), exploration.properties[k], trace)
+    builder = verdict_builder_for(exploration)
+    prop = exploration.properties[k]
+
+    def confirm() -> Verdict:
+        return confirm_violation(builder, prop, exploration.trace(exploration.search.first_violation[k]))
+
+    return unless_spurious(exploration.system, builder, prop, confirm)
 
 
 def stop_reason(exploration: Exploration) -> Stop | None:

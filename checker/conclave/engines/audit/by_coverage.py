@@ -38,6 +38,11 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     for sample in samples:
         audit.check_sample(sample)
 
+    if exploration.system.gaps is not None:
+        from conclave.engines.audit.gaps import audit_gaps
+
+        audit_gaps(exploration.native, exploration.system.gaps)
+
     has_time = time_budget(exploration.seconds)
     if exploration.has_random_access:
         for state in _in_random_order(exploration):
@@ -52,7 +57,12 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
     # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
-    if is_resumed or exploration.system.skips_states or not is_user_class(type(exploration.model)):
+    if (
+        is_resumed
+        or exploration.system.reduction
+        or exploration.system.ignored
+        or not is_user_class(type(exploration.model))
+    ):
         return ()
 
     from conclave.engines.audit.unreached import unreached_lines

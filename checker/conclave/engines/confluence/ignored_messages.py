@@ -33,6 +33,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.engines.bdd.encoding import links_of
 from conclave.engines.confluence.abstract_steps import Abstraction, AbstractStep
+from conclave.engines.confluence.orders import for_all_gaps
 from conclave.engines.confluence.variables import SECOND, Preimage, Variables
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Type
@@ -134,7 +135,13 @@ class _Proof:
         hidden = variables.all_but([*local_bits, *variables.of(link)])
         is_ignored = accepts_all & self._changes_nothing(link, {}, hidden)
         shifts = [self._shift_with_message(shift, link) for shift in self._shifts]
-        return variables.greatest_stable(is_ignored, [*steps, *shifts], hidden)
+        while True:
+            obsolete = is_ignored = variables.greatest_stable(is_ignored, [*steps, *shifts], hidden)
+            for numbers in self._system.gaps.classes if self._system.gaps else ():
+                is_valid = in_range & self._is_message[link]
+                is_ignored = for_all_gaps(self._abstraction, numbers, is_ignored, {*local, link}, is_valid)
+            if is_ignored == obsolete:
+                return obsolete
 
     def idle(self, link: int, obsolete: Mapping[int, Bdd]) -> Bdd:
         variables = self.variables

@@ -90,7 +90,8 @@ class Exploration:
 
     @property
     def model(self) -> Model:
-        return self.system.model
+        """The model of the runs."""
+        return self.system.model if self.system.gaps is None else self.system.gaps.real
 
     @property
     def is_reduced(self) -> bool:
@@ -148,7 +149,7 @@ class Exploration:
 
     def decode_path(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
-        if self.system.ignored:
+        if self.system.ignored or self.system.gaps:
             return self.decode_lasso(states, labels, len(labels))[:2]
         cells = [self.native.layout.unpack(row) for row in states]
         initial = self.system.decode(cells[0])
@@ -161,7 +162,7 @@ class Exploration:
         self, states: NDArray[np.uint64], labels: NDArray[np.uint32], prefix_length: int
     ) -> tuple[State, list[Step], int]:
         """Like ``decode_path``, and return the number of steps before the loop, too."""
-        if not self.system.ignored:
+        if not self.system.ignored and not self.system.gaps:
             return *self.decode_path(states, labels), prefix_length
         from conclave.engines.search.restored_runs import RestoredRun
 
@@ -289,14 +290,14 @@ def compile_for_search(
     model = request.model
     require_enumerable_initial(model)
     if may_prune and (kept := kept_system(model, properties)):
-        return kept
+        return replace(kept, gaps=request.gaps)
 
     with interruptible(request.deadline):
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
         with compile_limits(model, compile_system, request.deadline):
             system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
     keep_system(system)
-    return system
+    return system if request.gaps is None else replace(system, gaps=request.gaps)
 
 
 def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:

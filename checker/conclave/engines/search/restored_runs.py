@@ -1,7 +1,9 @@
-"""Makes a run of the model from a path of a search that skips obsolete and idle messages, by receiving these."""
+"""Makes a run of the model from a path of a search that saturates numbers, or skips obsolete and idle messages."""
 
 from collections.abc import Sequence
+from functools import partial
 
+from conclave.engines.search.real_numbers import endless_rounds, step_in
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import State
@@ -43,9 +45,11 @@ class RestoredRun:
 
     def __init__(self, system: TransitionSystem, initial: CellState) -> None:
         self._system = system
-        self._interpreter = Interpreter(system.model)
+        self._model = system.model if system.gaps is None else system.gaps.real
+        self._interpreter = Interpreter(self._model)
         self._cells = initial
         self.initial: State = system.decode(initial)
+        self._states = [self.initial]
         self.steps: list[Step] = []
 
     def follow(self, path: Sequence[Transition]) -> None:
@@ -59,6 +63,10 @@ class RestoredRun:
 
     def repeat(self, loop: Sequence[Transition]) -> int:
         """Follow a loop until it closes, and return the number of steps before it."""
+        if self._system.gaps is not None:
+            start, end = endless_rounds(self._system.gaps, self._states, partial(self.follow, loop))
+            del self.steps[end:]
+            return start
         starts: dict[CellState, int] = {}
         while self._cells not in starts:
             if len(starts) > _MAX_ROUNDS:
@@ -77,7 +85,7 @@ class RestoredRun:
         # The link of the step comes first, since it decides what the step does to the others.
         own = [link for link in idle if link.cell == system.block_of(label).queue]
         outcome = self._outcome(label)
-        after = self._cells if outcome is None or outcome.state is None else system.encode(outcome.state)
+        after = self._cells if outcome is None or outcome.state is None else self._encoded(outcome.state)
         return next((link for link in own or idle if self._stored_length(link, after) > len(target[link.cell])), None)
 
     def _stored_length(self, link: IgnoredMessages, cells: CellState) -> int:
@@ -101,16 +109,19 @@ class RestoredRun:
             raise NoConcreteRun("a step of the path is disabled while the obsolete messages are in transit")
         self.steps.append(outcome.step)
         if outcome.state is None:
-            raise FullLink(replay(system.model, self.initial, self.steps))
+            raise FullLink(replay(self._model, self.initial, self.steps))
 
-        self._cells = system.encode(outcome.state)
+        self._states.append(outcome.state)
+        self._cells = self._encoded(outcome.state)
         for link in system.ignored:
             if self._has_head(link, link.obsolete):
                 self._receive(link)
 
+    def _encoded(self, state: State) -> CellState:
+        gaps = self._system.gaps
+        return self._system.encode(state if gaps is None else gaps.saturated(state))
+
     def _outcome(self, label: int) -> StepOutcome | None:
-        system = self._system
-        link = system.block_of(label).queue
-        if link is not None and not self._cells[link]:
-            return None
-        return self._interpreter.perform(system.decode(self._cells), system.step(label, self._cells))
+        block = self._system.block_of(label)
+        step = step_in(self._model, self._states[-1], self._system, block, label - block.first)
+        return None if step is None else self._interpreter.perform(self._states[-1], step)

@@ -7,6 +7,7 @@ import numpy as np
 
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.search.restored_runs import FullLink
+from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.kernels_locations import Edge
@@ -32,7 +33,9 @@ def audit_zones(search: ZoneSearch, model: Model, runs: int) -> None:
     starts = initial_locations(search.space).tolist()
     for _ in range(runs):
         walk = _Walk(search, model, random.choice(starts), random)
-        with suppress(FullLink, Undecided):  # the obsolete messages need more room, or hold a counter back
+        with suppress(
+            FullLink, NoConcreteRun, Undecided
+        ):  # the obsolete messages need more room, or hold a counter back
             for _ in range(_STEPS_PER_RUN):
                 walk.advance()
 
@@ -103,6 +106,8 @@ class _Walk:
         space = self._space
         if not space.kernels.apply_guard(space.fields, self._location, label, matrix_of(self._valuation)):
             return False
+        if self._labels().count(label) > 1:
+            raise Undecided("which width a gap has is left to ``engines/audit/gaps.py``")
         address = space.kernels.edge_of(space.fields, self._location, successor, self._search.fields.is_symmetric)
         edge = space.record(Edge, address)
         self._run.follow([Event(0, edge)])

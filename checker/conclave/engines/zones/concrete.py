@@ -5,7 +5,9 @@ from collections.abc import Iterable, Iterator
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.search.real_numbers import endless_rounds, step_in
 from conclave.engines.search.restored_runs import FullLink, satisfies
+from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.schedule import Event, Schedule
 from conclave.engines.zones.search import initial_locations
@@ -54,9 +56,13 @@ class ConcreteRun:
         self._steps: list[Step] = []
         self._loop_start: int | None = None
         self._tick = wait(model, 1).rule
-        self.state = self._initial
+        self._states = [self._initial]
         self.labels = np.arange(len(space.automaton.moves))
         """For each label of the present representative, the one that it is in this run."""
+
+    @property
+    def state(self) -> State:
+        return self._states[-1]
 
     @property
     def moment(self) -> Moment:
@@ -65,7 +71,8 @@ class ConcreteRun:
 
     @property
     def cells(self) -> CellState:
-        return self._space.system.encode(self._to_control(self.state))
+        system = self._space.system
+        return system.encode(self._to_control(system.gaps.saturated(self.state) if system.gaps else self.state))
 
     def trace(self, *last: Step) -> Trace:
         return replay(self._model, self._initial, [*self._steps, *last], self._loop_start)
@@ -82,12 +89,20 @@ class ConcreteRun:
                     self._receive_obsolete()
 
     def repeat(self, loop: Iterable[Event]) -> None:
+        def follow_loop() -> None:
+            self._loop_start = len(self._steps)
+            self.follow(loop)
+
+        if gaps := self._space.system.gaps:
+            self._loop_start, end = endless_rounds(gaps, self._states, follow_loop)
+            del self._steps[end:], self._states[end + 1 :]
+            return
         starts: dict[State, int] = {}
         while self.state not in starts:
             if len(starts) > _MAX_ROUNDS:
                 raise Undecided("a loop of the zones does not close in the model")
-            starts[self.state] = self._loop_start = len(self._steps)
-            self.follow(loop)
+            starts[self.state] = len(self._steps)
+            follow_loop()
         self._loop_start = starts[self.state]
 
     def _wait(self, ticks: int) -> None:
@@ -98,28 +113,31 @@ class ConcreteRun:
             self._take([wait(self._model, passed)])
             if len(self._steps) > (self._loop_start or 0) + 1 and self._steps[-2].rule == self._tick:
                 self._steps[-2:] = [wait(self._model, ticks_of(self._steps[-2]) + passed)]
+                del self._states[-2]
             self._receive_obsolete()
 
-    def _step_of(self, move: Move) -> Step:
+    def _step_of(self, move: Move) -> Step | None:
         arguments = move.block.arguments
         if move.block.queue is not None:
-            return Step(move.rule.name, move.block.with_message(self.cells[move.block.queue][0]))
+            return step_in(self._model, self.state, self._space.system, move.block)
         timer = timing_of(self._model).timer_of(move.rule, arguments)
         if timer is None or move.rule.expiry in (None, Expiry.EARLY):
             return Step(move.rule.name, arguments)
         expiry = self.moment.expiry(timer)
         return Step(move.rule.method + ("" if expiry is Expiry.EARLY else expiry.value), arguments)
 
-    def _take(self, steps: Iterable[Step]) -> None:
+    def _take(self, steps: Iterable[Step | None]) -> None:
         """Take the first one that is enabled."""
-        outcome = next(filter(None, (self.interpreter.perform(self.state, step) for step in steps)), None)
+        outcome = next(filter(None, (self.interpreter.perform(self.state, step) for step in steps if step)), None)
+        if outcome is None and self._space.system.gaps and self._space.system.gaps.has_choice:
+            raise NoConcreteRun("a step of the path is disabled with the real numbers")
         if outcome is None:  # an obsolete message holds a counter back, or more links stall at once than may
             raise Undecided("a path of the zones could not be made a run")
         if outcome.state is None:
             self._loop_start = None
             raise FullLink(self.trace(outcome.step))
         self._steps.append(outcome.step)
-        self.state = outcome.state
+        self._states.append(outcome.state)
 
     def _receive_obsolete(self) -> None:
         while self._space.system.ignored and (queue := next(self._obsolete_heads(), None)) is not None:

@@ -19,6 +19,7 @@ from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.schedule import Schedule, schedule_loop
 from conclave.engines.zones.search import ZoneSearch
 from conclave.engines.zones.space import Undecided
+from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.semantics.transitions.expr import Expr
 
 _MAX_EXACT_WORK = 200_000_000
@@ -140,7 +141,8 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     instant = space.labels_of(_may_recur_at_once)
     cycles = zones.components(np.ones_like(zones.is_urgent), instant)
     urgent = zones.components(cycles.vertices & zones.is_urgent, instant)
-    needs_no_time = space.labels_of(lambda move: move.rule.expiry is None)
+    repairs = fairness_for_starvation(space.system.model)  # a fault may outlast any instant
+    needs_no_time = space.labels_of(lambda move: move.rule.expiry is None and move.rule.name not in repairs)
     for found in (urgent, cycles.with_transition(space.column(Edge.releases, zones.edges[cycles.inner]) != 0)):
         found = found.without_lasting(zones.neglected_groups(found.inner, needs_no_time))
         if found:

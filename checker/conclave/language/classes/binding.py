@@ -19,16 +19,13 @@ from conclave.language.classes.overriding import declaration_position
 from conclave.language.compatibility.additions import reject_unused_parameters
 from conclave.language.data.counters import (
     CounterVariable,
-    counter_values,
     counter_variables,
-    counters_in,
-    map_counters,
 )
 from conclave.language.data.domains import Domain
-from conclave.language.data.initial_values import InitialKind, InitialValues, declared_values, initial_values
-from conclave.language.data.lifted_bounds import in_slot, is_counted, uncounted
+from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
+from conclave.language.data.lifted_bounds import WITHOUT_FAULTS
 from conclave.language.data.sizes import SIZES, Overflow, size_overrides
-from conclave.language.data.types import CounterType, IntType, Type
+from conclave.language.data.types import IntType, Type
 from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.mistakes import did_you_mean, map_all
 from conclave.language.diagnostics.source_positions import as_mistake, is_environment_file
@@ -40,6 +37,7 @@ from conclave.language.faults.party_cuts import cut_rules, cut_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
+from conclave.language.rules import RuleKind
 from conclave.language.timeouts.expansion import (
     LASTING_FAULTS,
     fairness_for_starvation,
@@ -81,7 +79,7 @@ class BoundModel(Declarations):
         resolved = self._resolved.get(id(declaration))
         if resolved is None:
             try:
-                resolved = declaration.resolve(in_slot(self.parameters, name), self)
+                resolved = declaration.resolve(self.parameters, self)
             except Exception as error:
                 raise as_mistake(error, name, declaration.position) from None
             self._resolved[id(declaration)] = resolved
@@ -115,8 +113,6 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
             # Start again with the next power of two.
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
 
-    if is_counted(model):
-        values = _as_counters(model, values)
     attributes["initial_values"] = values
     attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
     reject_unused_parameters(model, [rule.bound for rule in model.rules])
@@ -163,7 +159,7 @@ def _bind_variables(model: BoundModel) -> _Initializers:
         initializers[name] = declaration, declaration.position
 
         if isinstance(declaration, Network):
-            links = declaration.links(in_slot(model.parameters, name), model)
+            links = declaration.links(model.parameters, model)
             networks[name] = links
             for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
                 if bound > 0:
@@ -235,6 +231,8 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))
+    if WITHOUT_FAULTS in size_overrides(model):
+        vars(model)["rules"] = tuple(rule for rule in model.rules if rule.kind is not RuleKind.FAULT)
     if LASTING_FAULTS in size_overrides(model):
         changes = fairness_for_starvation(model)
         vars(model)["rules"] = tuple(replace(r, fairness=changes.get(r.name, r.fairness)) for r in model.rules)
@@ -246,8 +244,6 @@ def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -
     initial, position = initializers[name]
     try:
         if isinstance(initial, Domain):
-            if is_counted(model):
-                variable_type = initial.resolve(uncounted(model.parameters), model)
             return name, declared_values(variable_type, initial, model)
         return name, initial_values(variable_type, initial, model)
     except Exception as error:
@@ -262,25 +258,6 @@ def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -
         elif isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
         raise mistake from None
-
-
-def _as_counters(model: BoundModel, declared: Mapping[str, InitialValues]) -> dict[str, InitialValues]:
-    """Shift the initial numbers of a counted model, so that the lowest of each kind is 0."""
-    counted = {name: typ for name, typ in model.variables.items() if counters_in(typ)}
-    lowest: dict[CounterType, int] = {}
-    for name, typ in counted.items():
-        if declared[name].kind is not InitialKind.LISTED:
-            raise ModelMistake(f"{name} may start with any value, which a counter cannot", "list its initial values")
-        for counter, number in (pair for value in declared[name] for pair in counter_values(typ, value)):
-            lowest[counter] = min(number, lowest.get(counter, number))
-
-    values = dict(declared)
-    for name, typ in counted.items():
-        shifted = tuple(map_counters(typ, value, lambda kind, n: n - lowest[kind]) for value in declared[name])
-        if not all(map(typ.contains, shifted)):
-            raise ModelMistake(f"the initial values of {name} are further apart than the spread", "widen the bound")
-        values[name] = InitialValues(InitialKind.LISTED, typ, shifted)
-    return values
 
 
 @contextmanager

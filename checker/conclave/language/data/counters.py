@@ -12,9 +12,9 @@ from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
 from conclave.language.data import types
-from conclave.language.data.domains import Bound, Domain, Map, as_domain, is_same_domain
+from conclave.language.data.domains import Bound, Domain, Integer, Map, as_domain, is_same_domain
 from conclave.language.data.expressions import evaluate
-from conclave.language.data.lifted_bounds import absolute_limit, lifted_spread
+from conclave.language.data.lifted_bounds import absolute_limit, is_saturated, lifted_spread
 from conclave.language.data.types import CounterType, Plain, Type
 
 M = TypeVar("M")
@@ -54,6 +54,9 @@ class Counter(Domain[int]):
         spread = evaluate(self.spread, known, model)
         if not isinstance(spread, int) or isinstance(spread, bool) or spread < 1:
             raise ModelMistake(f"spread={spread!r} of a Counter", "give a whole number of at least 1")
+
+        if is_saturated(model):
+            return Integer.resolve(known, model)
 
         # Each declaration gets a number, so that two counters with the same name and spread are different types.
         kinds = vars(model).setdefault("_counters", []) if model is not None else [self]

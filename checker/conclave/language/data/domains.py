@@ -21,10 +21,9 @@ from conclave.language.data import data_types, types
 from conclave.language.data.data_types import annotations_of
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.lifted_bounds import (
-    counter_instead,
-    in_slot,
-    is_counted,
+    UNBOUNDED,
     is_lifted,
+    is_saturated,
     lifted_end,
     range_end,
     range_size_name,
@@ -36,6 +35,7 @@ from conclave.language.data.sizes import (
     capacity_of,
     nested_declarations,
     open_size,
+    size_overrides,
 )
 from conclave.language.data.values import RecordLiteral
 from conclave.language.diagnostics.source_positions import calling_model, current_position, mistake_here
@@ -243,8 +243,6 @@ Bool: Domain[bool] = _Bool()
 
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        if counter := counter_instead(model, known):
-            return counter
         least = -open_size(model, NEGATIVE_INT_SIZE, 0)
         most = open_size(model, INT_SIZE, INITIAL_SIZE) - 1
         return types.IntType(lifted_end(model, least), lifted_end(model, most), is_open=True)
@@ -321,8 +319,9 @@ class Range(Domain[int]):
             raise ModelMistake(f"Range({low}, {high}) is empty", "the upper bound is not included: make it larger")
         if max(abs(low), abs(high)) >= 2**31:
             raise ModelMistake(f"Range({low}, {high}) reaches past 2^31", "use smaller bounds")
-        if is_counted(model) and (name := range_size_name(model, self)):
-            return counter_instead(model, known, name) or types.IntType(low, high - 1)
+        if is_saturated(model) and size_overrides(model).get(range_size_name(model, self)) == UNBOUNDED:
+            integer: Any = Integer.resolve(known, model)
+            return types.IntType(low or integer.least, integer.most, is_open=True)
         if is_lifted(model):
             name = range_size_name(model, self)
             most = range_end(model, name, high - 1)
@@ -361,7 +360,7 @@ class Record(Domain["Record"]):
         return types.RecordType(self._resolve_fields(known, model))
 
     def _resolve_fields(self, known: Mapping[str, Any], model: Any) -> tuple[tuple[str, types.Type], ...]:
-        return tuple((name, domain.resolve(in_slot(known, name), model)) for name, domain in self.fields.items())
+        return tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
 
     def __call__(self, **fields: Any) -> Record:
         """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
@@ -453,7 +452,7 @@ class Variants(Record):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         fields = self._resolve_fields(known, model)
         named = zip(self.fields, self._unwrapped, strict=True)
-        unwrapped = [domain.resolve(in_slot(known, name), model) for name, domain in named]
+        unwrapped = [domain.resolve(known, model) for name, domain in named]
         variants = tuple(
             data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
             for variant, places in zip(self.variants, self.field_indices, strict=True)

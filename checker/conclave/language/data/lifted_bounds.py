@@ -1,7 +1,7 @@
 """The sizes of a *lifted* model: one that ignores ``within``, and has room for the numbers beyond it.
 
-Those of a *counted* model, in which some numbers are unbounded counters instead. It reads them in ``within`` as their
-distance from the lowest, so a bound limits their spread.
+Those of a *saturated* model, whose growing numbers the explorer keeps finite (``semantics/interpreter/gaps.py``). Its
+counters are ``int``s, and so are the ranges that are ``UNBOUNDED``. It may ignore the ``within`` of some lines.
 
 These marks are sizes, so that copies and serialized traces keep them.
 """
@@ -9,25 +9,26 @@ These marks are sizes, so that copies and serialized traces keep them.
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from conclave.language.data.sizes import SIZES, all_declarations, size_overrides
-from conclave.language.data.types import CounterType
+from conclave.language.data.sizes import all_declarations, size_overrides
 
 LIFTED = "lifted bounds"
 """Name of the size that marks a lifted model. Its value is the room for a number without a bound."""
 UNBOUNDED = 0
 """As the size of a ``Range``: it has no upper end. Any other size is the number of values that it gains."""
-COUNTED = "spread of counted numbers"
-"""Name of the size that marks a counted model."""
-COUNTED_SLOT = "counted "
-"""Prefix of the size of a slot that holds a counter. Its value is the same for slots that exchange numbers."""
-STRICT = "strict spread"
-"""Name of the size that marks a counted model in which only ``within`` may cut off a step."""
-LEAST_SPREAD = "least spread"
-"""Name of the size that widens the declared counters."""
+SATURATED = "saturated"
+"""Name of the size that marks a saturated model. Its value is the limit of a gap."""
+IN_PLACE_OF_BOUNDS = "in place of bounds"
+"""Name of the size that marks a saturated copy of a model that has a horizon of its own."""
+WITHOUT_FAULTS = "without faults"
+"""Name of the size that marks a copy without the rules of faults."""
+LIFTED_LINE = "lifted line "
+"""Prefix of the sizes that name these lines."""
+CHOSEN_BOUND = "bound of "
+"""Prefix of the size by which Conclave bounds a growing ``int``. The name of its slot follows."""
+FIRST_BOUND = 16
 WIDENED = "widening of bounds"
 """Name of the size by which all spreads and ceilings are multiplied."""
 _CEILING = "ceiling of "
-_SLOT = "__slot__"
 
 
 class Ceiling(int):
@@ -46,7 +47,7 @@ def lifted_end(model: Any, end: int) -> int:
 def lifted_spread(model: Any, spread: int) -> int:
     """Return the spread of a counter in ``model``."""
     if hasattr(model, "parameters"):
-        spread = max(spread * widening_of(model), size_overrides(model).get(LEAST_SPREAD, 0))
+        spread *= widening_of(model)
     return Ceiling(max(spread, size_overrides(model)[LIFTED] - 1)) if is_lifted(model) else spread
 
 
@@ -74,8 +75,29 @@ def absolute_limit(model: Any) -> int:
     return getattr(type(model), "__counts_on__", 0)
 
 
-def is_counted(model: Any) -> bool:
-    return hasattr(model, "parameters") and COUNTED in size_overrides(model)
+def is_saturated(model: Any) -> bool:
+    return hasattr(model, "parameters") and bool(size_overrides(model).get(SATURATED))
+
+
+def first_gap(model: Any) -> int:
+    """Return the first limit of a gap. A blurred gap costs more states than a wide one, and each node may add 1."""
+    nodes = model.parameters.get("n")
+    return max(3, nodes) if type(nodes) is int else 3
+
+
+def replaces_bounds(model: Any) -> bool:
+    return IN_PLACE_OF_BOUNDS in size_overrides(model)
+
+
+def lifted_lines(model: Any) -> set[int]:
+    return {line for name, line in size_overrides(model).items() if name.startswith(LIFTED_LINE)}
+
+
+def chosen_bounds(model: Any) -> dict[str, int]:
+    """Return the value that each slot must not reach. It is negative for a number that falls."""
+    sizes = {} if is_lifted(model) else size_overrides(model)
+    bounds = {name: size for name, size in sizes.items() if name.startswith(CHOSEN_BOUND)}
+    return {name.removeprefix(CHOSEN_BOUND): size * widening_of(model) for name, size in bounds.items()}
 
 
 def is_widened(model: Any) -> bool:
@@ -108,40 +130,10 @@ def _ceilings(model: Any) -> Iterator[tuple[str, str, str, int]]:
 
 
 def ignores_bounds(model: Any) -> bool:
-    """Return whether ``within`` is ignored in all states.
-
-    In a counted model it limits distances. Absolute counters have none, and widened ones have their spread for that.
-    """
-    if ceilings_of(model):
-        return False
-    return is_lifted(model) or (is_counted(model) and (bool(absolute_limit(model)) or is_widened(model)))
+    """Return whether each ``within`` is ignored in all states."""
+    return is_lifted(model) and not ceilings_of(model)
 
 
 def slot_name(outer: str, name: str) -> str:
     """Return the name of a *slot*: a variable, a field of records, or a place in the tuples of the slot ``outer``."""
     return f"{outer}[{name}]" if name.isdigit() else name.rpartition(".")[2]
-
-
-def in_slot(known: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """Return the parameters with which the type of a variable or a field is resolved."""
-    if COUNTED not in known.get(SIZES, ()):
-        return known
-    return {**known, _SLOT: slot_name(known.get(_SLOT, ""), name)}
-
-
-def uncounted(known: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return the parameters with which a declaration of a counted model gets its declared type."""
-    return {**known, SIZES: {}}
-
-
-def counter_instead(model: Any, known: Mapping[str, Any], size_name: str = "") -> CounterType | None:
-    """Return the counter that replaces ``int`` in the slot at hand, or the ``Range`` with this size name."""
-    sizes = known.get(SIZES, {})
-    if COUNTED not in sizes:
-        return None
-    kind = sizes.get(COUNTED_SLOT + (size_name or known.get(_SLOT, "")))
-    if kind is None:
-        return None
-    first = next(name for name, value in sizes.items() if name.startswith(COUNTED_SLOT) and value == kind)
-    spread = absolute_limit(model) or sizes[COUNTED] * sizes.get(WIDENED, 1)
-    return CounterType(first.removeprefix(COUNTED_SLOT), spread, -kind, is_strict=STRICT in sizes)

@@ -260,10 +260,10 @@ class IntType(ScalarType):
 
     @property
     def first(self) -> Plain:
-        return 0 if self.is_open else self.least
+        return max(self.least, 0) if self.is_open else self.least
 
     def overflow(self, number: int) -> ModelFault:
-        if not self.is_open:
+        if not self.is_open or max(number, 0) < self.least:
             return OutOfRange(number, self)
         if number < 0:
             size = Size(NEGATIVE_INT_SIZE)
@@ -314,21 +314,19 @@ class CounterType(ScalarType):
     """An unbounded counter, stored as its distance from the smallest one, which is at most ``spread``.
 
     ``kind`` distinguishes counter types of one model that have the same name. Suites store ``name``, so the
-    ``label`` is what the reader sees of a counter that is no attribute of its model. ``is_strict``: exceeding the
-    spread is a model error, and no bound.
+    ``label`` is what the reader sees of a counter that is no attribute of its model.
     """
 
     name: str
     spread: int
     kind: int = 0
     label: str = field(default="", compare=False, repr=False)
-    is_strict: bool = field(default=False, repr=False)
 
     def is_comparable_to(self, other: object) -> bool:
         return isinstance(other, CounterType) and (self.name, self.kind) == (other.name, other.kind)
 
     def with_spread(self, spread: int) -> CounterType:
-        return CounterType(self.name, spread, self.kind, self.label, self.is_strict)
+        return CounterType(self.name, spread, self.kind, self.label)
 
     @property
     def size(self) -> int:

@@ -104,8 +104,6 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     if isinstance(typ, types.ScalarType):
         value = value if type(value) is int else _strip_subclass(typ, value)
         if isinstance(typ, types.CounterType) and isinstance(value, int) and value > typ.spread:
-            if typ.is_strict and not is_compared:
-                raise ModelFault(f"{typ} exceeds its spread")
             if not is_compared:
                 exceed_bound()
             return value

@@ -16,7 +16,7 @@ from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.domains import Bool, Domain, Map, as_domain
-from conclave.language.data.lifted_bounds import is_counted, is_lifted
+from conclave.language.data.lifted_bounds import is_lifted, is_saturated
 from conclave.language.data.sizes import INITIAL_SIZE, SIZES, size_overrides
 from conclave.language.data.types import FifoType, IntType, MapType, Type
 from conclave.language.diagnostics.source_positions import as_mistake
@@ -181,7 +181,7 @@ def _empty_clock(
 ) -> Clock:
     reads_state = any(possible.reads_state for by_keys in durations.values() for possible in by_keys.values())
     extra_stall = size_overrides(model).get(EXTRA_STALL, 0)
-    if reads_state and (is_lifted(model) or is_counted(model)):
+    if reads_state and (is_lifted(model) or is_saturated(model)):
         # Such a copy has wider types, but its runs must be those of the original.
         original = timing_of(type(model)(**{**model.parameters, SIZES: {EXTRA_STALL: extra_stall}}))
         return Clock(original.resolution, original.latency, original.longest_stall, waits=original.waits)
@@ -206,7 +206,7 @@ def _add_timeout(clock: Clock, model: Any, rule: Rule, durations: _Durations, fu
     mark = mark_value(type(model), rule.name)
     known = set(map(in_ticks, _all(durations)))
     reads_state = any(possible.reads_state for possible in durations.values())
-    is_guess = not _is_complete(durations) or (reads_state and is_lifted(model))
+    is_guess = not _is_complete(durations) or (reads_state and (is_lifted(model) or is_saturated(model)))
     most = max(longest for _, longest in known)
     if is_guess:
         most = min(

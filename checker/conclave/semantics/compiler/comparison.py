@@ -135,8 +135,6 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
 def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
     """Return the expressions of two counters of the same kind. Only their difference is meaningful."""
     a, b = (evaluator.not_none(value, "None where a number is needed", node) for value in (a, b))
-    if evaluator.reads_distances:
-        return evaluator.number(a, node), evaluator.number(b, node)
     if not (is_counter(a) and is_counter(b) and a.type.is_comparable_to(b.type)):
         kind = a.type if is_counter(a) else b.type
         raise node.refuse(

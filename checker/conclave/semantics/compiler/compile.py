@@ -24,6 +24,7 @@ from conclave.base.errors import Disabled, ModelMistake, UsageError
 from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.sizes import size_overrides
 from conclave.language.diagnostics.mistakes import combine_mistakes
 from conclave.language.diagnostics.source_positions import is_environment_file
@@ -757,6 +758,10 @@ class Compiler:
 
             if context.guard_reads_truncated:
                 raise _late_guard_mistake(rule)
+            if chosen_bounds(self.model):
+                from conclave.semantics.compiler.chosen_bounds import apply_chosen_bounds
+
+                apply_chosen_bounds(self.model, context)
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
         context.accesses = []

@@ -65,18 +65,16 @@ def describe_spread(counter_type: types.CounterType) -> str:
 
 
 class SpreadExceeded(str):
-    """The message for a counter that exceeds its spread. This is a bound of the model, unless the type is strict.
+    """The message for a counter that exceeds its spread. This is a bound of the model.
 
     ``truncated``: the counter narrowed to its spread, as queues, bags and messages store it.
     """
 
     truncated: Expr
-    is_error: bool
 
     def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> SpreadExceeded:
         self = super().__new__(cls, describe_spread(counter_type))
         self.truncated = truncated
-        self.is_error = counter_type.is_strict
         return self
 
 
@@ -291,7 +289,7 @@ def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallba
         value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
-        in_range = terms.between(to_type.least, leaf, to_type.most)
+        in_range = terms.fits(to_type.least, leaf, to_type.most, to_type.is_open)
         if leaf.low < leaf.high:
             check(in_range, f"a number from {leaf.low} to {leaf.high} leaves {to_type}")
         else:

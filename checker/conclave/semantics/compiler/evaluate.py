@@ -14,7 +14,6 @@ from typing import Any
 
 from conclave.language.data import types
 from conclave.language.data.domains import Record
-from conclave.language.data.lifted_bounds import is_counted
 from conclave.semantics.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
 from conclave.semantics.compiler.attributes import attribute
 from conclave.semantics.compiler.evaluator import Evaluator
@@ -225,8 +224,6 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
 
 
 def _builtin(evaluator: Evaluator, node: core.Builtin, frame: Frame) -> Any:
-    if node.name == "within" and is_counted(evaluator.model):
-        return BUILTINS[node.name](evaluator, node, evaluator.eval_distances(node.arguments[0], frame))
     logged = len(evaluator.context.accesses)
     arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
     if node.name == "within":  # a bound is no part of the algorithm, and the verdict names it anyway

@@ -54,7 +54,7 @@ from conclave.semantics.compiler.symbolic_values import (
     Value,
 )
 from conclave.semantics.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
-from conclave.semantics.frontend.core import Expression, Node, Target, WouldRaise, assigned
+from conclave.semantics.frontend.core import Expression, Node, Target, WouldRaise
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.transitions.expr import Expr
 
@@ -80,8 +80,6 @@ class Evaluator(ABC):
         """Whether arguments were replaced by their values for memoization, and so cannot be mutated."""
         self.is_past_exit = False
         """Whether the code runs for an element of a set that only another order would get to."""
-        self.reads_distances = False
-        """Whether a counter stands for its distance from the lowest, as in a bound of a counted model."""
         self.consumer_changes: set[int] = set()
         """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
         self.names_read: list[tuple[Frame, str]] | None = None
@@ -186,16 +184,6 @@ class Evaluator(ABC):
         self.context.reach(node, result.leaves[0])
         return result.leaves[0]
 
-    def eval_distances(self, part: Expression, frame: Frame) -> Any:
-        """Evaluate a part of a bound. If a distance left it, the algorithm would depend on the lowest counter."""
-        if any(not name.startswith("%") for name in assigned(part)):
-            raise part.refuse("an assignment in a bound", "compute it on a line of its own before")
-        self.reads_distances = True
-        try:
-            return self.eval_pure(part, "a bound", frame)
-        finally:
-            self.reads_distances = False
-
     def eval_pure(self, node: Expression, role: str, frame: Frame) -> Any:
         """Like ``eval_object``, but reject side effects. ``role`` names the expression in the message."""
         effects = self.context.effects
@@ -283,7 +271,7 @@ class Evaluator(ABC):
         """Convert a value to a type, with a check if the conversion may fail."""
 
         def require(holds: Expr, problem: str) -> None:
-            if isinstance(problem, SpreadExceeded) and not problem.is_error and holds is not self.terms.true:
+            if isinstance(problem, SpreadExceeded) and holds is not self.terms.true:
                 self.context.bound(holds, Limit(LimitKind.SPREAD, str(problem)))
                 self.context.truncated.add(problem.truncated)
             else:
@@ -319,7 +307,7 @@ class Evaluator(ABC):
 
         # Keep the exact number. Like an assertion, the check counts only if no later guard disables the step.
         leaf = self.convert(value, source_type, node).leaf
-        holds = self.terms.between(value_type.least, leaf, value_type.most)
+        holds = self.terms.fits(value_type.least, leaf, value_type.most, value_type.is_open)
         context.check(holds, f"a number leaves {value_type}", node.position, is_assertion=True)
         return Value(value_type, (leaf,))
 
@@ -433,8 +421,7 @@ class Evaluator(ABC):
         remedy = "compute with numbers only"
         if isinstance(value, Value):
             value_type = without_optional(value.type)
-            is_distance = self.reads_distances and isinstance(value_type, types.CounterType)
-            if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type) or is_distance:
+            if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
                 if value_type is not value.type:
                     value = self.not_none(value, "None where a number is needed", node)
                 if is_int_enum(value.type):

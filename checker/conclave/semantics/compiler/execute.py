@@ -20,7 +20,6 @@ from typing import Any
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.stack import deep_stack
-from conclave.language.data.lifted_bounds import is_counted
 from conclave.language.data.types import BoolType
 from conclave.semantics.compiler import assignments, subscripts
 from conclave.semantics.compiler.context import Fork
@@ -220,9 +219,7 @@ class Executor:
 
     def _assign(self, node: core.Assign) -> None:
         evaluator = self.evaluator
-        is_bound = isinstance(node.target, core.Local) and node.target.name in self.frame.function.locals_of_bounds
-        evaluate = evaluator.eval_distances if is_bound and is_counted(evaluator.model) else evaluator.eval_object
-        evaluator.assign(node.target, evaluate(node.value, self.frame), node, self.frame)
+        evaluator.assign(node.target, evaluator.eval_object(node.value, self.frame), node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
         evaluator = self.evaluator

@@ -132,7 +132,7 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
 
     if symbol in "&|^" and has_type(a, types.BoolType) and has_type(b, types.BoolType):
         return truth(sets.combine_leaves(evaluator.terms, symbol, a.leaf, b.leaf))
-    if (is_counter(a) or is_counter(b)) and not evaluator.reads_distances:
+    if is_counter(a) or is_counter(b):
         return _counter_operator(evaluator, symbol, a, b, node)
     return _integer_operator(evaluator, symbol, a, b, node)
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import replace
+from typing import Any
 
 from conclave.language.model import Model
 from conclave.language.properties import Property
@@ -11,16 +12,20 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.system import TransitionSystem
 
 _SYSTEMS: ContextVar[list[TransitionSystem]] = ContextVar("systems")
+FINDINGS: ContextVar[list[Any]] = ContextVar("findings")
+"""What ``checking/sizes/growing_numbers.py`` has learned from its own systems."""
 
 
 @contextmanager
 def reusing_systems(known: Sequence[TransitionSystem] = ()) -> Iterator[None]:
     """Within the block, the name of a property must always mean the same."""
     token = _SYSTEMS.set([*known])
+    findings = FINDINGS.set([])
     try:
         yield
     finally:
         _SYSTEMS.reset(token)
+        FINDINGS.reset(findings)
 
 
 def keep_system(system: TransitionSystem) -> None:

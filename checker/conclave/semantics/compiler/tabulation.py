@@ -18,6 +18,7 @@ from conclave.semantics.compiler.typed_values import from_plain, scalar_index
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.transitions.expr import Expr, Terms
 
+WITHOUT_DIVISION = "avoid a division, and compute with + - * // and %: 2 * votes > n for votes > n / 2"
 MAX_ROWS = 4096
 
 Rows = list[tuple[Any, Expr]]
@@ -81,7 +82,7 @@ def _rows(evaluator: Evaluator, values: Sequence[Any], node: Node) -> list[tuple
 def _check_row_count(count: int, node: Node) -> None:
     if count > MAX_ROWS:
         problem = f"{node.text} is computed for all values of its operands, of which there are more than {MAX_ROWS}"
-        raise node.refuse(problem, "compute with + - * // and %: 2 * votes > n for votes > n / 2")
+        raise node.refuse(problem, WITHOUT_DIVISION)
 
 
 def tabulate(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:

@@ -381,15 +381,6 @@ class Function(Node):
         return tuple(walk(*self.body))
 
     @cached_property
-    def locals_of_bounds(self) -> set[str]:
-        """The local variables that only ``within`` reads. To compute them is a part of the bound."""
-        bounds = [node for node in self.nodes if isinstance(node, Builtin) and node.name == "within"]
-        inside = [node for node in walk(*bounds) if isinstance(node, Local)]
-        harmless = {*map(id, inside), *(id(node.target) for node in self.nodes if isinstance(node, Assign))}
-        elsewhere = {node.name for node in self.nodes if isinstance(node, Local) and id(node) not in harmless}
-        return {node.name for node in inside if node.name in self.local_names} - elsewhere
-
-    @cached_property
     def refusals(self) -> tuple[ModelMistake, ...]:
         """The mistakes for all unsupported constructs in this function."""
         return tuple(node.mistake for node in self.nodes if isinstance(node, Refused))

@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
-from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds
+from conclave.language.data.lifted_bounds import ceilings_of, chosen_bounds, ignores_bounds, lifted_lines
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
@@ -53,6 +53,8 @@ class Interpreter:
         self._keeps_frames = keeps_frames
         self._is_lifted = ignores_bounds(model)
         self._ceilings = ceilings_of(model)
+        self._lifted_lines = lifted_lines(model)
+        self._chosen_bounds = chosen_bounds(model)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -170,7 +172,7 @@ class Interpreter:
         sent_messages(self.model).clear()
         last: Exception | None = None
         is_lifted = self._is_under_ceilings(state) if self._ceilings else self._is_lifted
-        with LimitRecorder(is_lifted) as limits, code.applied():
+        with LimitRecorder(is_lifted, self._lifted_lines) as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
             except Disabled as obstacle:  # The common case. Its frames would burden the garbage collector.
@@ -178,7 +180,16 @@ class Interpreter:
             except Exception as obstacle:
                 last = obstacle
             first = limits.error or (Beyond() if limits.is_beyond else last)
-            return first, last
+        if first is None and self._chosen_bounds and self._reaches_chosen_bound():
+            return Beyond(), last
+        return first, last
+
+    def _reaches_chosen_bound(self) -> bool:
+        from conclave.semantics.interpreter.number_slots import slot_values
+
+        bounds = self._chosen_bounds
+        values = slot_values(self.model, self.model.dump())
+        return any(value / bounds[slot.name] >= 1 for slot, value in values if slot.name in bounds)
 
     def _is_under_ceilings(self, state: State) -> bool:
         types = self.model.variables

@@ -88,6 +88,12 @@ class NativeSystem:
         self._branches = BranchFinder()
         self._probes = Probes(module, self.layout, self._branches) if is_probed else None
         add_step(module, system, self.layout, self._probes)
+        self.gaps = None
+        if system.gaps is not None:
+            from conclave.semantics.native.saturation import NativeGaps
+
+            self.gaps = NativeGaps(system.gaps, self.layout)
+            self.gaps.add_step(module)
         add_check(module, "check", system.predicates, self.layout, polarity=False)
         if self._probes is not None:
             self._probes.finish()
@@ -106,6 +112,8 @@ class NativeSystem:
 
         If the system has a reduction, that is applied to them; see ``add_reduced_step``.
         """
+        if self.gaps is not None:
+            return self.address("saturated_step")
         return self.address("reduced_step" if self.system.skips_states else "step")
 
     @property
@@ -257,15 +265,27 @@ class NativeWeights:
         system = native.system
         # A step's label is its base label plus its message code, so use 0 and the weight.
         pairs = zip(system.instances, values, strict=True)
-        weighted = [replace(step, label=0, updates={}, message_code=value, raw_updates=None) for step, value in pairs]
+        weighted = [replace(step, label=0, message_code=value, raw_updates=None) for step, value in pairs]
+        if native.gaps is None:  # else the successors decide how many transitions a step has
+            weighted = [replace(step, updates={}) for step in weighted]
 
         # Stubborn sets decide which transitions exist. Eager steps and resets only change the states.
         reduction = None
         if system.reduction:
             reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
-        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction, ignored=())
+        weighing = replace(
+            system,
+            instances=tuple(weighted),
+            normalizer=None,
+            reduction=reduction,
+            ignored=system.ignored if system.gaps else (),
+        )
 
         module = ModuleBuilder()
         add_step(module, weighing, native.layout)
+        function = "reduced_step" if reduction else "step"
+        if native.gaps is not None:
+            native.gaps.add_step(module)
+            function = "saturated_step"
         self._code = JitModule(module.text(), optimized=False)
-        self.address = self._code.address("reduced_step" if reduction else "step")
+        self.address = self._code.address(function)

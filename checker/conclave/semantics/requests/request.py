@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, Generic, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
@@ -15,6 +15,9 @@ from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.requests.property_selection import PropertySelection, select_properties
 from conclave.semantics.requests.widening import default_widening_seconds, validate_wider
 from conclave.semantics.results.verdict import Run, Verdict
+
+if TYPE_CHECKING:
+    from conclave.semantics.interpreter.gaps import Gaps
 
 T = TypeVar("T")
 
@@ -91,6 +94,12 @@ class Request:
     """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     may_drop_messages: bool = False
     """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
+    is_follow_up: bool = False
+    """Whether it is a further question of a check, which knows already what is vacuous."""
+    ends_growth: bool = True
+    """Whether the explorer may saturate or bound a number that grows forever."""
+    gaps: "Gaps | None" = None
+    """The numbers that the explorer saturates. They belong to this very model and these properties."""
     prefers_zones: bool | None = None
     """Whether the explorer searches durations by zones where it can, or by ticks. By default, their length decides."""
     has_company: bool = False

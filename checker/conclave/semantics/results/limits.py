@@ -49,6 +49,8 @@ class Limit:
         return self.kind in (LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS)
 
 
+ANY_SIZE = "of the sizes that were searched"
+"""The bound that a run passes in a model that grows without one of its own."""
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")

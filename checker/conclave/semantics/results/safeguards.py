@@ -23,6 +23,8 @@ class Safeguard(Enum):
     STARVATION = auto()
     LASTING_TIES = auto()
     TIED_OUTAGES = auto()
+    INEXACT_GAPS = auto()
+    SPURIOUS_RUN = auto()
 
 
 _RELEASES = {
@@ -30,6 +32,7 @@ _RELEASES = {
     "0.8.0": "NO_FAIR_RUN FLAPPING",
     "0.9.0": "DOOMED CUT_TRAP LACK_OF_CHOICES SECOND_OPINION STARVATION",
     "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES",
+    "0.11.0": "INEXACT_GAPS SPURIOUS_RUN",
 }
 _RELEASE_OF = {Safeguard[name]: release for release, names in _RELEASES.items() for name in names.split()}
 

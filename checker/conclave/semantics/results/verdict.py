@@ -537,11 +537,15 @@ class Run:
     looked_beyond: frozenset[str] = frozenset()
     """The properties whose verdicts have been tested beyond the horizon already."""
     holding_with_counters: Mapping[str, Verdict] = field(default_factory=dict)
-    """Those of them that hold if the bounded numbers are counters, each with that verdict."""
+    """Those of them that hold in the copy without bounds, each with that verdict."""
     starvation: Verdict | None = None
     """The verdict on ``NO_STARVED_TIMEOUT`` up to the horizon, if the search has it in passing."""
+    lasting_leader: Verdict | None = None
+    """Likewise the verdict on recovery if leaders may not take turns."""
     counted: Run | None = None
-    """A complete search with such counters, which the engine passes on to the look beyond the horizon."""
+    """A complete search of that copy, which further questions start from."""
+    is_inexact: bool = False
+    """Whether saturated gaps may have added runs to the search, so that it may have missed a vacuity."""
     is_cut_short: bool = False
     """Whether a search behind the verdicts ran out of time or memory, so that with more they might say more."""
     has_no_live_leader: bool = False

@@ -4,7 +4,7 @@ Start with ``trace.py``, the data, and ``replay.py``, which turns the steps that
 executing them in the interpreter.
 
 * What a run shows: ``step_properties.py`` (step properties and refinements), ``pumping.py`` (a loop that enlarges a
-  queue or a number) with ``growing_operands.py``, and ``starved_timeouts.py`` and ``random_loops.py`` (loops that
+  queue or a number), and ``starved_timeouts.py`` and ``random_loops.py`` (loops that
   refute nothing).
 * The same run in other terms: ``absolute_counters.py``, ``widened_model.py``, ``arrows.py`` (which step receives each
   message), ``executed_lines.py`` (lines of source), and ``timeline.py`` (a run of programs, in seconds).

@@ -6,8 +6,10 @@ guides the search for sizes; the only verdict that can depend on it is *unknown*
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import reduce
 from itertools import pairwise
 from types import FunctionType
 from typing import Any, NamedTuple
@@ -17,6 +19,7 @@ from conclave.language.classes.bytecode import reachable_functions
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.lifted_bounds import slot_name
 from conclave.language.data.sizes import (
     INT_SIZE,
     INTERPRETER_CAPACITY,
@@ -31,7 +34,6 @@ from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.traces.growing_operands import Increase, OperandTracer
 from conclave.semantics.traces.trace import Trace
 
 # A pump that is missed costs searches with ever larger sizes. A false one makes a finite model unknown, which
@@ -70,7 +72,6 @@ class Pump:
     size: the size that is exhausted.
     path: the growing part of the state.
     rule: a rule in the loop that causes the growth, preferably not a delivery.
-    increases: the statements that compute with growing numbers.
     overtaken: the timeouts that run when the loop has ended, and that never expire in it.
     """
 
@@ -79,8 +80,13 @@ class Pump:
     size: Size
     path: str
     rule: Rule
-    increases: tuple[Increase, ...]
     overtaken: tuple[str, ...]
+
+    @property
+    def slot(self) -> str:
+        """The name of the variable or field that grows."""
+        names = re.sub(r"an element of |\[.*?]", "", self.path).split(".")
+        return reduce(slot_name, names)
 
 
 @dataclass
@@ -149,7 +155,6 @@ class _PumpSearch:
             size=part.size,
             path=part.path,
             rule=min(rules, key=lambda rule: bool(rule.network)),
-            increases=() if part.size.keyword else self._increases(states[0], loop),
             overtaken=self._overtaken(states[-1], loop),
         )
 
@@ -178,13 +183,6 @@ class _PumpSearch:
         if not is_unbounded or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
         return _grown(self._usage(later[0]), self._usage(later[-1]))
-
-    def _increases(self, state: State, loop: Sequence[Step]) -> tuple[Increase, ...]:
-        tracer = OperandTracer()
-        for _ in range(_MIN_ITERATIONS):
-            with tracer.iteration():
-                state = self._iterate(state, loop) or state
-        return tracer.increases()
 
     def _iterate(self, state: State, loop: Sequence[Step]) -> State | None:
         """Execute ``loop`` once, with whichever messages are deliverable; None if some step is disabled."""

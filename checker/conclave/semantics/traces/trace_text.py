@@ -25,6 +25,7 @@ from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
+from conclave.semantics.interpreter.growth import growing_variables, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
 from conclave.semantics.traces.shown_variables import hidden_names
@@ -343,3 +344,16 @@ def format_length(trace: Trace) -> str:
     if loop:
         return f"a loop of {loop}"
     return prefix
+
+
+def describe_round(lifted: Model, before: State, after: State) -> str:
+    """Say what grows between the first and the last state of a loop; "" if nothing does."""
+    shapes = zip(lifted.variables, shape_of(lifted, before), shape_of(lifted, after), strict=True)
+    if histories := [f"{name} grows" for name, old, new in shapes if old != new]:
+        return join_with_and(histories)
+
+    changes = dict(growing_variables(lifted, before, after))
+    stored = {name: amount for name, amount in changes.items() if name not in lifted.networks}
+    shown = stored or {f"a number in {name}": amount for name, amount in changes.items()}
+    clauses = [f"{name} {'grows' if amount > 0 else 'falls'} by {abs(amount)}" for name, amount in shown.items()]
+    return join_with_and(clauses) if clauses else ""

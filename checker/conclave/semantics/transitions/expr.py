@@ -537,6 +537,13 @@ class Terms:
         """Return whether ``within(condition)`` is left out. A subclass may have no need of some bounds."""
         return False
 
+    def note_bound(self, line: builtins.int, condition: Expr) -> None:
+        """A subclass can observe each ``within``."""
+
+    def fits(self, least: builtins.int, a: Expr, most: builtins.int, is_open: builtins.bool) -> Expr:
+        """Test that a number fits its type. A subclass can tell that from the tests of the model."""
+        return self.between(least, a, most)
+
     def quantifying(self) -> AbstractContextManager[None]:
         """Mark a block that reads slots only for ``any`` or ``all``, or for the compiler's handling of counters."""
         return nullcontext()

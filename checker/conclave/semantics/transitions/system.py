@@ -9,7 +9,7 @@ import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import Position
 from conclave.language.data.types import FifoLeaf, Leaf, Type
@@ -22,6 +22,9 @@ from conclave.semantics.transitions.expr import Expr, Sort, Terms
 
 MAX_INITIAL = 10_000_000
 """Limit on the number of initial states that are enumerated."""
+
+if TYPE_CHECKING:
+    from conclave.semantics.interpreter.gaps import Gaps
 
 SHARED = -1
 """The process of the steps and cells that belong to no single one."""
@@ -314,6 +317,8 @@ class TransitionSystem:
     ignored: tuple[IgnoredMessages, ...] = ()
     deadlines: Deadlines | None = None
     """Only the control copy for a search of zones has them, since its guards ignore the time."""
+    gaps: "Gaps | None" = None
+    """The numbers that a search saturates after each step."""
     _variable_cells: tuple[int, ...] = field(default=())
 
     def __post_init__(self) -> None:
@@ -326,8 +331,8 @@ class TransitionSystem:
 
     @property
     def skips_states(self) -> bool:
-        """Whether a transition of a search may stand for several steps."""
-        return bool(self.reduction or self.ignored)
+        """Whether a transition of a search is more than a step of the model."""
+        return bool(self.reduction or self.ignored or self.gaps)
 
     @property
     def may_miss_horizon(self) -> bool:
@@ -342,8 +347,8 @@ class TransitionSystem:
 
     @property
     def fanout(self) -> int:
-        """The most transitions from one state, and at least 1. With idle messages, a step may have several."""
-        return max(1, len(self.instances)) * (_VARIANTS if self.puts_off_messages else 1)
+        """The most transitions from one state, and at least 1. With idle messages or gaps, a step may have several."""
+        return max(1, len(self.instances)) * (_VARIANTS if self.puts_off_messages or self.gaps else 1)
 
     def encode(self, state: State) -> CellState:
         """Return the cell values of a model state, including constants."""

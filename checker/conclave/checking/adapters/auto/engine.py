@@ -20,6 +20,8 @@ from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine
 from conclave.checking.questions import uses_zones
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
+from conclave.language.timeouts.expansion import active_repairs
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.requests.request import Request
@@ -56,12 +58,15 @@ class AutoEngine(Engine):
 
 
 def _search(request: Request) -> Run:
-    has_counted_copy = timing_of(request.model).has_durations and has_within(request.model)
-    if not request.is_single or request.is_bounded or not has_counted_copy:
+    model = request.model
+    # Counters rarely get to their spread unless a node is cut off for a while.
+    drifts_apart = model.counting and uses_zones(request) and (active_repairs(model) or model.parameters[SLOW_LINKS])
+    has_unbounded_copy = timing_of(model).has_durations and (drifts_apart or has_within(model))
+    if not request.is_single or request.is_bounded or not has_unbounded_copy:
         return check_with_open_sizes(request, EXPLORER)
-    from conclave.checking.adapters.auto.counted_first import CountedFirst
+    from conclave.checking.adapters.auto.unbounded_first import UnboundedFirst
 
-    return CountedFirst(request, lambda question: check_with_open_sizes(question, EXPLORER)).check()
+    return UnboundedFirst(request, lambda question: check_with_open_sizes(question, EXPLORER)).check()
 
 
 def _search_alone(request: Request) -> Run:

@@ -11,10 +11,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
+from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, stop_with_remedy
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
@@ -133,7 +135,8 @@ class _GraphAnalysis:
                     self._decide(runs, prop, formula)
 
     def _decide(self, runs: RunGraph, prop: TemporalProperty, formula: Formula) -> None:
-        verdict = temporal_verdict(runs, prop, formula, self._builder)
+        decide = partial(temporal_verdict, runs, prop, formula, self._builder)
+        verdict = unless_spurious(runs.exploration.system, self._builder, prop, decide)
         if verdict.outcome is Outcome.HOLDS and (note := unreached_goal_note(runs, prop, formula)):
             self._notes.append(note)
         self._verdicts[prop.name] = verdict

@@ -104,6 +104,8 @@ class SymmetryProver:
             renamed = renaming.state(system, self._cells, system.places)
             if not (self._preserves_constants(renamed) and self._preserves_initial(renamed)):
                 return False
+            if not self._preserves_classes(renamed):
+                return False
 
             cache: dict[Expr, Expr] = {}
             predicates = list(system.predicates)
@@ -142,6 +144,19 @@ class SymmetryProver:
         return self._matcher.are_equal(renamed) if may_solve else all(a is b for a, b in renamed)
 
     # States.
+
+    def _preserves_classes(self, renamed: Cells) -> bool:
+        """Return whether the numbers that share their gaps do so after the renaming, too."""
+        system = self.system
+        classes = set()
+        for numbers in system.gaps.classes if system.gaps else ():
+            cells = {(system.places[slot.variable][1][slot.leaf], slot.name) for slot in numbers.slots}
+            classes.add((numbers.anchor, frozenset(one for one in cells if one[0] not in system.constants)))
+        return all(
+            (anchor, frozenset((source, name) for cell, name in cells for source in cells_in([renamed[cell]])))
+            in classes
+            for anchor, cells in classes
+        )
 
     def _preserves_constants(self, renamed: Cells) -> bool:
         numbers = [number for number in self.system.constants if number in renamed]

@@ -303,3 +303,39 @@ class Expansion(Struct):
     count: int  # successors so far
     goes_on: int  # whether one of their steps is driving
     awaited: int  # the link whose other messages keep time from passing
+
+
+class NumberPlace(Struct):
+    """Where a packed state may hold a number. It does if the bits of ``presence`` are above ``absent``."""
+
+    word: int
+    bias: Word
+    shift: Word
+    mask: Word
+    offset: int
+    presence_word: int
+    presence: Word
+    absent: Word
+    behind: int  # the following places of the same queue
+
+
+class SaturatedClass(Struct):
+    first: int  # the address of a ``NumberPlace``
+    end: int
+    anchor: int
+    highest: int  # from a higher number, a step could overflow
+    bits: Words  # by word: those on which its numbers depend
+
+
+class Saturation(Struct):
+    """What ``kernels_gaps.py`` needs. The last three fields are the flags of ``Gaps``."""
+
+    first: int  # the address of a ``SaturatedClass``
+    end: int
+    words: int
+    fanout: int
+    limit: int
+    room: int  # the number of values of ``int``
+    has_choice: Longs
+    lacks_room: Longs
+    has_too_many_choices: Longs

@@ -17,8 +17,9 @@ from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.dropping import find_obsolete
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
 from conclave.checking.asking.log import logged_search
+from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
-from conclave.checking.beyond.counting import counted_copy
+from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.hints.lints import reading_notes
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
@@ -98,12 +99,13 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
 
 
 def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
-    """Return the properties that a bound leaves unknown, unless the copy with counters will be asked."""
+    """Return the properties that a bound leaves unknown, unless the copy without bounds will be asked."""
     names = [verdict.property for verdict in result.verdicts if Safeguard.NO_PROGRESS in verdict.safeguards]
     if not names or request.is_bounded or result.model.counting:
         return names
-    copy = counted_copy(request, result, names)
-    return [] if copy is not None and copy.blank.is_exact else names
+    from conclave.checking.beyond.unbounded_copy import unbounded_copy
+
+    return names if unbounded_copy(request) is None else []
 
 
 class _ZoneCheck:
@@ -113,9 +115,11 @@ class _ZoneCheck:
         self._request = request
         self._states = request.selection.states
         control = compile_for_search(replace(request, model=control_copy(request.model)), self._states)
-        self._model = with_dead_counters_of(control.model, request.model)
+        self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
         self._automaton = Automaton(control)
-        self._conditions = Conditions(control, request.selection.temporal)
+        self._in_passing = lasting_recovery(request)
+        self._lasting_leader: Verdict | None = None
+        self._conditions = Conditions(control, [*request.selection.temporal, *self._in_passing])
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed
 
@@ -197,7 +201,8 @@ class _ZoneCheck:
         for k, prop in enumerate(self._states):
             found = locations[violated >> k & 1 == 1]
             if found.size and prop.scope is Scope.ALWAYS and prop.name not in self._verdicts:
-                self._verdicts[prop.name] = self._violation(prop, int(found[0]))
+                confirm = partial(self._violation, prop, int(found[0]))
+                self._verdicts[prop.name] = unless_spurious(self._space.system, self._builder, prop, confirm)
                 if self._request.on_verdict is not None:
                     self._request.on_verdict(self._verdicts[prop.name])
 
@@ -229,7 +234,7 @@ class _ZoneCheck:
             seconds = request.deadline.elapsed
             rate = fields.transitions / (seconds - self._started)
             counts = fields.stored, fields.transitions, self._search.depth, 0, self._space.memory, request.memory
-            violated = tuple(name for name, verdict in self._verdicts.items() if not verdict.has_witness)
+            violated = tuple(name for name, verdict in self._verdicts.items() if verdict.outcome is Outcome.VIOLATED)
             request.on_progress(Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone"))
         request.deadline.run_scheduler()
 
@@ -239,6 +244,10 @@ class _ZoneCheck:
         request = self._request
         zones = ZoneGraph(self._search)
         audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
+        if request.gaps is not None:
+            from conclave.engines.audit.gaps import audit_gaps
+
+            audit_gaps(self._space.native, request.gaps)
         runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
         builder = self._builder
         for name, early in self._verdicts.items():  # these were found while the search was under way
@@ -252,12 +261,17 @@ class _ZoneCheck:
             self._record(prop, partial(self._state_verdict, runs, prop))
         for temporal, formula in request.selection.temporal:
             self._record(temporal, partial(runs.verdict, temporal, formula, builder))
+        for temporal, formula in self._in_passing:
+            with suppress(Undecided):
+                if self._verdicts[temporal.name].is_proof:
+                    decide = partial(runs.verdict, temporal, formula, builder)
+                    self._lasting_leader = unless_spurious(self._space.system, builder, temporal, decide)
 
     def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
         if prop.name in self._verdicts:
             return
         try:
-            self._verdicts[prop.name] = decide()
+            self._verdicts[prop.name] = unless_spurious(self._space.system, self._builder, prop, decide)
         except Undecided as problem:
             self.undecided.append(prop.name)
             reason = f"{problem}, and ticks have too many states; resolution= searches them all"
@@ -319,6 +333,7 @@ class _ZoneCheck:
                 **chosen.left_out,
                 **({} if request.properties else unchecked_predicates(type(model))),
             },
+            lasting_leader=self._lasting_leader,
             starvation=None if NO_STARVED_TIMEOUT in asked else verdicts.get(NO_STARVED_TIMEOUT.name),
         )
         runs = self._runs

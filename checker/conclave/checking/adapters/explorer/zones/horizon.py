@@ -1,6 +1,6 @@
 """Tells whether a loop may be missing from the zones only because a bound cuts it off.
 
-Behind an absolute bound, anything may happen, so that is left to the copy with counters, or to the ticks. A spread is
+Behind an absolute bound, anything may happen, so that is left to the saturated copy, or to the ticks. A spread is
 relative, and faults and ties exceed any. It hides a loop only if *rounds*, the steps that it cuts off somewhere, go on
 without them, or if ties begin anew in a steady state.
 """
@@ -15,7 +15,6 @@ from conclave.engines.liveness.graph.shortest_paths import paths_from, reached_a
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.loops import LoopQuery
-from conclave.language.data.lifted_bounds import is_counted
 from conclave.language.rules import RuleKind
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -36,7 +35,7 @@ class Horizon:
         methods = {rule.method for rule in rules}
         self._rounds = space.labels_of(lambda move: move.kind is Kind.STEP and move.rule.method in methods)
         bounds = (bound for bound in space.system.horizon if any(rule.name in bound.cuts for rule in rules))
-        self._is_relative = is_counted(space.system.model) or all(bound.kind is LimitKind.SPREAD for bound in bounds)
+        self._is_relative = all(bound.kind is LimitKind.SPREAD for bound in bounds)
 
     def doubts(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> BoolArray:
         """Return the vertices of a part of the graph from which a run of the query may go on past the horizon."""

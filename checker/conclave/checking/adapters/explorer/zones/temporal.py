@@ -32,6 +32,7 @@ from conclave.engines.zones.loops import LoopQuery, may_stop_time
 from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
 from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_of, avoids_faults, is_ctl, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
@@ -87,7 +88,7 @@ class _AtHorizon(Exception):
         self.trace = trace
 
     def doubted(self, verdict: Verdict) -> Verdict:
-        reason = "no violation up to the horizon, but one may follow beyond it; count with a Counter of a wider spread"
+        reason = "no violation up to the horizon, but one may follow beyond it; try --wider 4"
         return replace(verdict.as_unknown(Stop(Cause.HORIZON, reason, Safeguard.NO_PROGRESS)), trace=self.trace)
 
 
@@ -309,5 +310,7 @@ class ZoneRuns:
             raise Undecided("the range of a random timeout may be too narrow to stop the ties")
 
     def _require_room(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
+        if chosen_bounds(self._space.system.model):  # the author has no bound to widen
+            return
         if found := self._schedule_to(zones, self._horizon.doubts(zones, vertices, query)):
             raise _AtHorizon(self._trace(found))

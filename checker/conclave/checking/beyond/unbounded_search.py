@@ -1,0 +1,144 @@
+"""Decides what holds up to the horizon on the copy without bounds, unless that has far more states."""
+
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from conclave.base.deadline import Cause, GaveUp
+from conclave.base.errors import ModelMistake
+from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.asking.log import asking
+from conclave.checking.beyond.unbounded_copy import unbounded_copy
+from conclave.checking.evidence import (
+    Evidence,
+    Figure,
+    Guarded,
+    HoldsToHorizon,
+    LookedBeyond,
+)
+from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.language.data.lifted_bounds import (
+    WITHOUT_FAULTS,
+)
+from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.rules import RuleKind
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
+from conclave.language.timeouts.settling import tying_timeouts
+from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.scope_text import early_timeouts_suffix
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace import Trace
+
+_MIN_STATES = 400_000
+"""A copy of this size takes a second or two, so every check can afford it."""
+_MAX_STATES = 200_000
+"""After a longer search of a model with counters, the copy would take that time again, and mostly not end."""
+_SHARE = 0.2
+"""The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
+_FACTOR_IF_UNKNOWN = 10
+"""Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
+
+
+@dataclass(frozen=True)
+class Unbounded:
+    """What the search of the copy has shown. By default, there was none."""
+
+    run: Run | None = None
+    is_interrupted: bool = False
+    is_cut_short: bool = False
+
+    @property
+    def verdicts(self) -> Sequence[Verdict]:
+        return () if self.run is None else self.run.verdicts
+
+    @property
+    def ranges(self) -> dict[str, int]:
+        """The sizes that extend the same ranges in a lifted model."""
+        sizes = {} if self.run is None else size_overrides(self.run.model)
+        return {name: size for name, size in sizes.items() if name.startswith("range ")}
+
+    @property
+    def counterexamples(self) -> dict[str, Trace]:
+        """They count once the lifted model has repeated them."""
+        failed = (v for v in self.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
+        return {verdict.property: verdict.trace for verdict in failed if verdict.trace is not None}
+
+    @property
+    def holding(self) -> dict[str, Verdict]:
+        """The properties that no saturated run violates. That need not be a proof."""
+        return {v.property: v for v in self.verdicts if v.is_proof or Safeguard.INEXACT_GAPS in v.safeguards}
+
+    @property
+    def proved(self) -> list[str]:
+        return [verdict.property for verdict in self.verdicts if verdict.is_proof and not verdict.horizon]
+
+
+def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> Unbounded:
+    if bounded.counted is not None:
+        return Unbounded(bounded.counted)
+    is_needed = any(v.property in names and v.outcome is Outcome.UNKNOWN for v in bounded.verdicts)
+    states = bounded.figures.states if bounded.figures is not None and bounded.is_complete else None
+    has_loops = any(prop.name in names for prop, _ in request.selection.temporal) and not bounded.model.counting
+    may_prove = states is not None and states <= _MAX_STATES and not early_timeouts_suffix(bounded.model)
+    if not (is_needed or has_loops or may_prove):
+        return Unbounded()
+
+    limit = max(_MIN_STATES, int(_SHARE * (states or 0))) * (_FACTOR_IF_UNKNOWN if is_needed else 1)
+    question = follow_up(request, bounded.model, names, limit)
+    known = request.budget
+    budget = Budget(has_many_states=True, drops_messages=known.drops_messages, has_many_zones=known.has_many_zones)
+    try:
+        if (copy := unbounded_copy(question)) is None:
+            return Unbounded()
+        question = replace(question, model=copy, budget=budget)
+        # Ticks need an exact search to show that chance stops ties, and such ties drive the numbers apart.
+        if (
+            copy.parameters.get(RESOLUTION) == AUTOMATIC
+            and request.prefers_zones is None
+            and tying_timeouts(copy.rules)
+        ):
+            question = replace(question, prefers_zones=True)
+        found = _without_needless_faults(question, check_with_sizing(question, EXPLORER))
+    except ModelMistake:
+        return Unbounded()
+    except GaveUp as problem:
+        return Unbounded(is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
+    return Unbounded(found, found.interrupted, found.lacked_resources)
+
+
+def _without_needless_faults(request: Request, run: Run) -> Run:
+    """Prefer loops without any fault. The shortest one often begins with a crash, as fewer nodes then take turns."""
+    lassos = {name: v.trace for name, v in run.violated.items() if v.trace and v.trace.loop_start is not None}
+    names = [name for name, trace in lassos.items() if any(step.rule.kind is RuleKind.FAULT for step in trace)]
+    if not names or run.interrupted:
+        return run
+
+    faultless = resized(run.model, {WITHOUT_FAULTS: 1})
+    with suppress(ModelMistake, GaveUp), asking("a loop without faults"):  # a property may name a fault
+        other = check_with_sizing(replace(request, model=faultless, properties=names), EXPLORER)
+        verdicts = tuple(other.violated.get(verdict.property, verdict) for verdict in run.verdicts)
+        return replace(run, verdicts=verdicts, interrupted=other.interrupted)
+    return run
+
+
+def unbounded_evidence(result: Run, names: Collection[str], found: Unbounded) -> Iterator[Evidence]:
+    """Yield what the copy adds to ``result``, which has the findings of the walks."""
+    answers = [(result.verdict(answer.property), answer) for answer in found.verdicts if answer.property in names]
+    for verdict, answer in answers:
+        if verdict.cause is not Cause.HORIZON or verdict.beyond:
+            continue
+        if answer.property in found.holding:
+            yield HoldsToHorizon(answer)
+        elif answer.cause is not Cause.UNBOUNDED:
+            yield Guarded(verdict.property, answer.safeguards)
+
+    timing = early_timeouts_suffix(result.model)
+    proved = [name for name in found.proved if name in names]
+    if proved:
+        yield DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, with saturated gaps{timing}")
+    yield from (Figure(answer.failover) for _, answer in answers if answer.failover and answer.property in proved)
+    yield LookedBeyond(names, found.holding, () if timing else proved, found.run if found.holding else None)

@@ -1,0 +1,135 @@
+"""Finds the numbers of a model whose gaps can be saturated. It asks a compiled copy with a wide ``int``."""
+
+from collections.abc import Callable, Set
+from contextlib import suppress
+from typing import NamedTuple
+
+from conclave.base.deadline import interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.questions import uses_zones
+from conclave.engines.liveness.graph.labels import queues_with_unstable_head
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.language.data.lifted_bounds import SATURATED, is_saturated
+from conclave.language.data.sizes import INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.election import has_leaders
+from conclave.language.formulas.formula import atoms_of
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.rules import Fairness
+from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.timeouts.waits import control_copy
+from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.number_uses import NumberUses, RecordingTerms, Uses
+from conclave.semantics.compiler.reuse import FINDINGS
+from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
+from conclave.semantics.interpreter.gaps import NumberClass
+from conclave.semantics.interpreter.number_slots import Encoding, Slot, number_slots, slot_values
+from conclave.semantics.requests.request import Request
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.semantics.transitions.system import TransitionSystem
+
+WIDE_INT = 1 << 10
+"""Five such numbers fit into a message. A test that even this size decides makes its number opaque."""
+_MAX_ANCHOR = 256
+_MAX_REACH = 32
+"""A search counts up to these in full."""
+_UNREAD = (SATURATED, LASTING_FAULTS, ONLY_UNTIED)
+
+
+class Analysis(NamedTuple):
+    system: TransitionSystem
+    terms: RecordingTerms
+    uses: NumberUses
+
+
+class GrowingNumbers(NamedTuple):
+    """largest: the largest constant that any ``int`` meets.
+
+    blurs_fairness: whether fairness tells messages apart by such numbers, so that a saturated loop may seem unfair.
+    """
+
+    classes: list[NumberClass]
+    largest: int
+    blurs_fairness: bool
+
+    @property
+    def names(self) -> list[str]:
+        """Those of the variables. The numbers in messages are mostly their copies."""
+        names = set[str]()
+        for numbers in self.classes:
+            names |= {slot.name for slot in numbers.slots if slot.field is None} or {min(numbers.slots).name}
+        return sorted(names)
+
+
+def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
+    """Follow some slots through the steps, and all that the request asks of a state. Raises ``ModelMistake``."""
+    system = _compiled(request)
+    assert isinstance(system.terms, RecordingTerms)
+    slots = {slot: encoding for slot, encoding in number_slots(system.model).items() if is_number(slot, encoding)}
+    return Analysis(system, system.terms, NumberUses(system, slots))
+
+
+def _compiled(request: Request) -> TransitionSystem:
+    """A check compiles once for all questions that differ only in the sizes of ``_UNREAD``, or ask less."""
+    model = resized(request.model, {INT_SIZE: WIDE_INT})
+    sizes = {name: size for name, size in size_overrides(model).items() if name not in _UNREAD}
+    identity = type(model), {**model.parameters, SIZES: sizes}, is_saturated(model)
+    names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
+    kept: list[tuple[object, Set[str], TransitionSystem]] = FINDINGS.get([])
+    for other, asked, system in kept:
+        if other == identity and names <= asked:
+            return system
+
+    with interruptible(request.deadline):
+        compiled = control_copy(model) if uses_zones(request) else model
+        system = compile_model(compiled, list(request.selection.states), RecordingTerms())
+        for prop, formula in request.selection.temporal:
+            parts = []
+            with suppress(UsageError):  # the search reports it
+                parts = [resolve_atoms(model, part) for part in (formula, prop.witness(model)) if part is not None]
+            for atom in (atom for part in parts for atom in atoms_of(part).values()):
+                system.compile_predicate(atom.name, atom.predicate, atom.arguments)
+        if has_leaders(model) and timing_of(model).has_durations:
+            system.later_predicates.append(system.compile_predicate("a leader is owed", is_owed_a_leader))
+    kept.append((identity, names, system))
+    return system
+
+
+def can_saturate(uses: Uses) -> bool:
+    return not uses.is_opaque and uses.anchor <= _MAX_ANCHOR and uses.reach <= _MAX_REACH
+
+
+def growing_numbers(request: Request) -> GrowingNumbers | None:
+    """Return None if there are none."""
+    with suppress(ModelMistake):  # a loop or a table may have an entry for each value of an ``int``
+        system, _, found = analyze(request, lambda _, encoding: encoding.type.is_open)
+        _anchor_initial_values(system, found)
+        growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
+        classes = [NumberClass(frozenset(uses.slots), uses.anchor, uses.increase, uses.reach) for uses in growing]
+        if classes:
+            largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
+            return GrowingNumbers(classes, largest, _blurs_fairness(system, classes))
+    return None
+
+
+def _anchor_initial_values(system: TransitionSystem, found: NumberUses) -> None:
+    """So each initial state is saturated."""
+    model = system.model
+    first = next(model.initial_states())
+    for place, name in enumerate(model.variables):
+        for value in model.initial_values[name] if any(slot.variable == name for slot in found.of) else ():
+            for slot, number in slot_values(model, (*first[:place], value, *first[place + 1 :])):
+                if number > 0:
+                    found.of[slot].anchor = max(found.of[slot].anchor, number)
+
+
+def _blurs_fairness(system: TransitionSystem, classes: list[NumberClass]) -> bool:
+    numbered = {slot.variable for numbers in classes for slot in numbers.slots}
+    unstable = {None, *queues_with_unstable_head(system)}
+    for block in system.blocks:
+        rule = system.rules[block.rule]
+        if rule.network in numbered and rule.is_fair and not rule.fairness_group(block.arguments):
+            needs_fairness = not timing_of(system.model).is_urgent(rule)
+            if rule.fairness is Fairness.STRONG or (needs_fairness and block.queue in unstable):
+                return True
+    return False

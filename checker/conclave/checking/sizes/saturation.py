@@ -1,0 +1,241 @@
+"""Answers for all values of the growing numbers, by a search with saturated gaps (``semantics/interpreter/gaps.py``).
+
+A proof about all runs carries over to the real numbers, and a run counts once it has replayed with them. A spurious run
+doubles the limit of the gaps. What stays open, such as a claim that some run exists, gets the answer within a bound.
+"""
+
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import ModelMistake
+from conclave.checking.asking.log import call_engine
+from conclave.checking.asking.spurious import SPURIOUS
+from conclave.checking.questions import uses_zones
+from conclave.checking.sizes.growing_numbers import WIDE_INT, GrowingNumbers, growing_numbers
+from conclave.engines.search.search import NoConcreteRun
+from conclave.language.data.lifted_bounds import (
+    CHOSEN_BOUND,
+    FIRST_BOUND,
+    LIFTED,
+    SATURATED,
+    is_lifted,
+    replaces_bounds,
+)
+from conclave.language.data.sizes import INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.gaps import Gaps
+from conclave.semantics.interpreter.number_slots import slot_values
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import ANY_SIZE
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.semantics.traces.random_loops import repeats_ties
+from conclave.semantics.traces.replay import ReplayError, replay_in
+from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
+from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace_text import describe_round, join_with_and
+
+Sized = Callable[[Request, Callable[[Request], Run] | None], Run]
+"""Repeats a search, by default the explorer's, until the open sizes suffice."""
+
+_WITNESS_BOUNDS = (2, 8)
+"""Most elections are over by then."""
+_DOUBLINGS = 2
+_MIN_STATES = 300_000
+"""A search that follows the first may have this many, or four times as many as that."""
+_REAL_BITS = (16, 12, 10)
+_INEXACT = Stop(Cause.UNBOUNDED, "no violation with saturated gaps, but these may add runs", Safeguard.INEXACT_GAPS)
+
+
+class CannotSaturate(Exception):
+    """No number qualifies, or another one grows, too."""
+
+
+def check_saturated(request: Request, sized: Sized) -> Run:
+    """The model is saturated. Raises ``CannotSaturate``."""
+    return _Saturation(request, sized).check()
+
+
+class _Saturation:
+    """Each stage revises ``_result``. Those after the first have a limit on their states."""
+
+    _numbers: GrowingNumbers
+
+    def __init__(self, request: Request, sized: Sized) -> None:
+        self._request = request
+        self._sized = sized
+        self._result = sized(request, self._search_with_room)
+        states = 0 if self._result.figures is None else self._result.figures.states
+        self._limited = replace(request, max_states=request.max_states or max(_MIN_STATES, 4 * states))
+
+    def check(self) -> Run:
+        names = join_with_and(self._numbers.names)
+        with suppress(CannotSaturate):
+            self._double_gaps()
+            self._ask_zones()
+        self._answer_within_bounds()
+        note = DetailNote(f"{names}: searched for all values, by their order and the gaps between them")
+        return replace(self._result, notes=(*self._result.notes, note))
+
+    def _take(self, found: Run, names: Collection[str]) -> None:
+        result = self._result
+        verdicts = (found.verdict(v.property) if v.property in names else v for v in result.verdicts)
+        self._result = replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or found.interrupted)
+
+    def _ask_again(self, question: Request) -> Run:
+        found = self._sized(question, self._search_with_room)
+        self._take(found, [name for name in question.properties if found.verdict(name).is_final])
+        return found
+
+    def _double_gaps(self) -> None:
+        found = self._result
+        for _ in range(_DOUBLINGS):
+            if (spurious := _having(found, Safeguard.SPURIOUS_RUN)) and not found.interrupted:
+                model = resized(found.model, {SATURATED: 2 * size_overrides(found.model)[SATURATED]})
+                found = self._ask_again(_about(self._limited, model, spurious))
+
+    def _ask_zones(self) -> None:
+        inexact = _having(self._result, Safeguard.INEXACT_GAPS)
+        question = replace(_about(self._limited, self._result.model, inexact), prefers_zones=True)
+        may_change = self._request.prefers_zones is None and not uses_zones(self._request)
+        if inexact and may_change and not self._result.interrupted and uses_zones(question):
+            self._ask_again(question)
+
+    def _answer_within_bounds(self) -> None:
+        """Only a real run shows that a property is put to the test. In a copy, the model's own bounds do the rest."""
+        result = self._result
+        untested = []
+        if result.is_inexact and not self._request.is_follow_up:
+            tested = (v.property for v in result.verdicts if v.is_proof and not v.vacuous)
+            untested = [name for name in tested if name != NO_MODEL_ERROR.name]
+        for bound in _WITNESS_BOUNDS:
+            if untested and not self._result.interrupted:
+                untested = _untested(self._bounded(self._limited, bound, untested), untested)
+
+        undecided = _having(result, Safeguard.SPURIOUS_RUN) + _having(result, Safeguard.INEXACT_GAPS)
+        if replaces_bounds(result.model) or self._result.interrupted:
+            verdicts = tuple(v.as_unknown(_INEXACT) if v.property in untested else v for v in result.verdicts)
+            self._result = replace(self._result, verdicts=verdicts)
+        elif undecided or untested:
+            found = self._bounded(self._request, FIRST_BOUND, undecided + untested)
+            self._take(found, undecided + _untested(found, untested))
+
+    def _bounded(self, request: Request, bound: int, properties: Collection[str]) -> Run:
+        model = self._result.model
+        bound = max(bound, *(numbers.anchor + 2 * numbers.increase for numbers in self._numbers.classes))
+        sizes = {CHOSEN_BOUND + name: bound for name in self._numbers.names}
+        sizes[INT_SIZE] = max(size_overrides(model)[INT_SIZE], 2 * bound)
+        found = self._sized(replace(_about(request, resized(model, sizes), properties), ends_growth=False), None)
+        self._take(found, ())
+        return found
+
+    def _search_with_room(self, request: Request) -> Run:
+        numbers = growing_numbers(request)
+        if numbers is None:
+            raise CannotSaturate
+        self._numbers = numbers
+        sizes = size_overrides(request.model)
+        limit = max(sizes[SATURATED], *(one.reach + 1 for one in numbers.classes))
+        room = max(sizes.get(INT_SIZE, 0), 1 << (numbers.largest + 4 * limit).bit_length())
+        may_be_other_number = True
+        while room <= WIDE_INT:
+            model = resized(request.model, {INT_SIZE: room, SATURATED: limit})
+            gaps = Gaps(_with_real_numbers(model), numbers.classes, limit)
+            with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
+                return _search(replace(request, model=model, gaps=gaps), numbers)
+            if gaps.has_too_many_choices or not (gaps.lacks_room or may_be_other_number):
+                break
+            may_be_other_number &= bool(gaps.lacks_room)
+            room *= 4
+        raise CannotSaturate
+
+
+def _untested(bounded: Run, names: Collection[str]) -> list[str]:
+    return [verdict.property for verdict in map(bounded.verdict, names) if verdict.vacuous or not verdict.is_proof]
+
+
+def _having(found: Run, safeguard: Safeguard) -> list[str]:
+    return [verdict.property for verdict in found.verdicts if safeguard in verdict.safeguards]
+
+
+def _about(request: Request, model: Model, names: Collection[str]) -> Request:
+    return replace(request, model=model, properties=tuple(names), on_partial_result=None, on_verdict=None)
+
+
+def _with_real_numbers(model: Model) -> Model:
+    for bits in _REAL_BITS:
+        with suppress(ModelMistake):  # a message has only so many bits
+            return resized(model, {INT_SIZE: 1 << bits, LIFTED: 1 << bits})
+    raise CannotSaturate
+
+
+def _search(request: Request, numbers: GrowingNumbers) -> Run:
+    assert request.gaps is not None
+    gaps = request.gaps
+
+    def for_real_numbers(found: Run) -> Run:
+        verdicts = tuple(_with_real_runs(_carried_over(request, numbers, verdict)) for verdict in found.verdicts)
+        return replace(found, model=request.model, verdicts=verdicts, is_inexact=bool(gaps.has_choice))
+
+    def report(verdict: Verdict) -> None:
+        if request.on_verdict is not None and verdict.is_final:
+            request.on_verdict(_with_real_runs(verdict))
+
+    def report_partial(found: Run) -> None:
+        if request.on_partial_result is not None:
+            request.on_partial_result(for_real_numbers(found))
+
+    on_verdict = None if request.on_verdict is None else report
+    return for_real_numbers(
+        call_engine(replace(request, on_verdict=on_verdict, on_partial_result=report_partial), EXPLORER)
+    )
+
+
+def _carried_over(request: Request, numbers: GrowingNumbers, verdict: Verdict) -> Verdict:
+    """Withdraw a verdict that needs some run to exist. Zones have more paths than runs, and never rely on one."""
+    assert request.gaps is not None
+    for prop, formula in request.selection.temporal:
+        if prop.name != verdict.property or not verdict.is_final:
+            continue
+        has_ties = prop is not NO_STARVED_TIMEOUT and bool(
+            timing_of(request.model).random_timeouts(request.model.rules)
+        )
+        needs_run = is_ctl(formula) or prop.is_almost_sure
+        if not verdict.is_proof:
+            if request.gaps.has_choice and (needs_run or (verdict.trace is not None and repeats_ties(verdict.trace))):
+                return verdict.as_unknown(SPURIOUS, keeps_trace=False)
+        elif (numbers.blurs_fairness and not is_ctl(formula)) or (
+            request.gaps.has_choice and (needs_run or has_ties) and verdict.extent.unit != "zone"
+        ):
+            return verdict.as_unknown(_INEXACT)
+    return verdict
+
+
+def _with_real_runs(verdict: Verdict) -> Verdict:
+    if verdict.failover is not None and verdict.failover.trace is not None:
+        verdict = replace(verdict, failover=replace(verdict.failover, trace=_in_own_model(verdict.failover.trace)))
+    if verdict.trace is None or verdict.overflow is not None:
+        return verdict
+    trace = _in_own_model(verdict.trace)
+    return replace(verdict, trace=trace, beyond=ANY_SIZE if is_lifted(trace.model) else "")
+
+
+def _in_own_model(trace: Trace) -> Trace:
+    """Only a loop whose numbers grow needs the lifted copy."""
+    real = trace.model
+    if trace.loop_start is not None and (
+        growth := describe_round(real, trace.states[trace.loop_start], trace.states[-1])
+    ):
+        return replace(trace, remark=f"Each time round, {growth}. {trace.remark}".strip())
+    highest = max((value for state in trace.states for _, value in slot_values(real, state)), default=0)
+    sizes = {name: size for name, size in size_overrides(real).items() if name != LIFTED}
+    own = type(real)(**{**real.parameters, SIZES: {**sizes, INT_SIZE: 4 << highest.bit_length()}})
+    vars(own)["__given__"] = real.__given__
+    return replay_in(own, trace)

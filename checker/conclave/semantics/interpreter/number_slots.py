@@ -1,0 +1,110 @@
+"""The places in a state that hold numbers, whether in a variable, a record or a message."""
+
+from collections.abc import Callable, Iterator, Mapping
+from itertools import groupby
+from typing import Any, NamedTuple
+
+from conclave.language.data.lifted_bounds import slot_name
+from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
+from conclave.language.model import Model, State
+
+
+class Slot(NamedTuple):
+    """A leaf of a variable, and in a queue or a bag the leaf of each element. No size of a number changes it.
+
+    name: what the author calls it: a variable, or a field.
+    """
+
+    variable: str
+    leaf: int
+    field: int | None
+    name: str
+
+
+class Encoding(NamedTuple):
+    """A slot holds its number plus ``offset``. In an element, it takes ``bits`` bits from ``shift`` on."""
+
+    type: IntType
+    offset: int
+    shift: int = 0
+    bits: int = 0
+
+    def read(self, element: int) -> int:
+        return (element >> self.shift & (1 << self.bits) - 1) - self.offset
+
+
+def number_slots(model: Model) -> Mapping[Slot, Encoding]:
+    """Leave out the numbers in a collection that is itself an element."""
+    if "__number_slots__" not in vars(model):
+        slots = (slot for name, typ in model.variables.items() for slot in _slots_of(name, typ))
+        vars(model)["__number_slots__"] = dict(slots)
+    known: dict[Slot, Encoding] = vars(model)["__number_slots__"]
+    return known
+
+
+def _slots_of(variable: str, declared: Type) -> Iterator[tuple[Slot, Encoding]]:
+    for leaf, (name, typ) in enumerate(_leaves(variable, declared)):
+        if encoding := _encoding(typ):
+            yield Slot(variable, leaf, None, name), encoding
+        elif isinstance(typ, FifoType | BagType) and not typ.element_type.holds_queue:
+            shift = 0
+            parts = zip(_leaves(name, typ.element_type), typ.element_type.scalar_leaves, strict=True)
+            for field, ((field_name, part), scalar) in enumerate(parts):
+                if encoding := _encoding(part):
+                    packed = Encoding(encoding.type, encoding.offset - scalar.low, shift, scalar.bits)
+                    yield Slot(variable, leaf, field, field_name), packed
+                shift += scalar.bits
+
+
+def _encoding(typ: Type) -> Encoding | None:
+    """None reads as the number below the lowest."""
+    if isinstance(typ, OptionalType) and isinstance(typ.element_type, IntType):
+        return Encoding(typ.element_type, 1 - typ.element_type.least)
+    return Encoding(typ, 0) if isinstance(typ, IntType) else None
+
+
+def _leaves(name: str, typ: Type) -> list[tuple[str, Type]]:
+    if isinstance(typ, RecordType):
+        return [leaf for field, part in typ.fields for leaf in _leaves(slot_name(name, field), part)]
+    if isinstance(typ, MapType):
+        return _leaves(name, typ.element_type) * len(typ.keys)
+    if isinstance(typ, OptionalType) and not typ.is_scalar:
+        return [(name, typ), *_leaves(name, typ.element_type)]
+    return [(name, typ)] * typ.width
+
+
+def map_slots(model: Model, state: State, change: Callable[[Slot, int], int]) -> State:
+    """Apply a function to each ``int``. It must keep their order, by which a bag is sorted."""
+    values = dict(zip(model.variables, state, strict=True))
+    ints = ((slot, encoding) for slot, encoding in number_slots(model).items() if encoding.type.is_open)
+    for name, slots in groupby(ints, lambda pair: pair[0].variable):
+        before = list(model.variables[name].split(values[name]))
+        leaves = before.copy()
+        for slot, encoding in slots:
+            leaves[slot.leaf] = _changed(leaves[slot.leaf], slot, encoding, change)
+        if leaves != before:
+            values[name] = model.variables[name].join(leaves)
+    return tuple(values.values())
+
+
+def _changed(leaf: Any, slot: Slot, encoding: Encoding, change: Callable[[Slot, int], int]) -> Any:
+    def element(packed: int) -> int:
+        number = encoding.read(packed)
+        return packed + (change(slot, number) - number << encoding.shift)
+
+    if slot.field is None:
+        return change(slot, leaf - encoding.offset) + encoding.offset
+    if isinstance(leaf, tuple):
+        return tuple(map(element, leaf))
+    return element(leaf - 1) + 1 if leaf else 0  # a place of a bag
+
+
+def slot_values(model: Model, state: State) -> list[tuple[Slot, int]]:
+    found = []
+
+    def note(slot: Slot, number: int) -> int:
+        found.append((slot, number))
+        return number
+
+    map_slots(model, state, note)
+    return found
