@@ -66,6 +66,7 @@ def model_of(source, folder):
         ("self.b = 0", 0, 1),
         ("self.flag = a in (3, 7)", 7, 1),
         ("self.flag = 2 * min(a, 5) == 4", 5, 1),
+        ("self.flag = min(b - a, 0) < -25", -1, 25),
     ],
 )
 def test_comparisons_copies_and_resets_are_recognized(use, anchor, reach, tmp_path):
@@ -233,6 +234,15 @@ def test_a_loop_that_only_narrows_a_gap_refutes_nothing():
     question = Question(PAIR.format(use="self.flag = True") + formula).about("catches up")
     assert_verdict(question, VIOLATED)
     assert_verdict(question.edited("self.a += 1", "when(not self.flag)\n        self.a += 1"), BOUNDED)
+
+
+def with_variables(use, *declarations):
+    source = PAIR.format(use=use).replace("    flag =", "\n    ".join(["", *declarations, "flag ="]))
+    return Question(source).about("calm")
+
+
+def test_a_capped_difference_is_followed_below_its_cap():
+    assert_verdict(with_variables("self.flag = min(2 - a, 0) < -25"), VIOLATED)
 
 
 STANDBY = """

@@ -189,7 +189,7 @@ class NumberUses:
                 return [_Form(0, (1 << Terms.shape(expr)[0]) - 1)]
             case Op.EQ | Op.LT | Op.LE:
                 self._compare(*operands)
-            case Op.ITE if is_minimum(expr) and any(arg.is_const for arg in expr.args):
+            case Op.ITE if _is_capped_number(expr, operands):
                 return [_Form(expr.low, min(arg.high for arg in expr.args[1:]))]  # it is at most the anchor
             case Op.ITE | Op.PICK:
                 self._hide(operands[0])
@@ -277,6 +277,13 @@ class NumberUses:
                 uses.is_opaque |= form.low < target.low
             else:
                 self._hide([form] if target is None else [form, target])
+
+
+def _is_capped_number(expr: Expr, operands: list[frozenset[_Form]]) -> bool:
+    """A difference has no lowest value, so a cap leaves it unbounded."""
+    if not is_minimum(expr) or not any(arg.is_const for arg in expr.args):
+        return False
+    return not any(isinstance(form, _Distance) for forms in operands for form in forms)
 
 
 def _plus(form: _Form, low: int, high: int) -> _Form:
