@@ -245,6 +245,11 @@ def test_a_capped_difference_is_followed_below_its_cap():
     assert_verdict(with_variables("self.flag = min(2 - a, 0) < -25"), VIOLATED)
 
 
+def test_none_is_within_the_bound_of_a_falling_number():
+    use = "self.flag = self.c is None; self.c = None if self.c == -9 and a == 9 else (self.c or 0) - 1"
+    assert_verdict(with_variables(use, "c = Var(Optional(int), initial=0)"), VIOLATED)
+
+
 STANDBY = """
 from conclave import *
 

@@ -28,7 +28,8 @@ def apply_chosen_bounds(model: Model, context: Context) -> None:
         bound = bounds[slot.name]
         limit = Limit(LimitKind.WITHIN, f"{slot.name} {'<' if bound > 0 else '>'} {bound}")
         end = terms.int(bound + encoding.offset)
+        none = terms.int(encoding.type.least - 1 + encoding.offset)
         for entry, is_present in entries:
             code = entry if slot.field is None else terms.extract(entry, encoding.shift, encoding.bits)
-            is_within = terms.lt(code, end) if bound > 0 else terms.lt(end, code)
+            is_within = terms.lt(code, end) if bound > 0 else terms.or_(terms.lt(end, code), terms.eq(code, none))
             context.bound(terms.or_(fails, terms.implies(is_present, is_within)), limit)

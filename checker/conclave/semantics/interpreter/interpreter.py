@@ -185,11 +185,12 @@ class Interpreter:
         return first, last
 
     def _reaches_chosen_bound(self) -> bool:
-        from conclave.semantics.interpreter.number_slots import slot_values
+        from conclave.semantics.interpreter.number_slots import number_slots, slot_values
 
         bounds = self._chosen_bounds
         values = slot_values(self.model, self.model.dump())
-        return any(value / bounds[slot.name] >= 1 for slot, value in values if slot.name in bounds)
+        numbers = ((slot, value) for slot, value in values if value >= number_slots(self.model)[slot].type.least)
+        return any(value / bounds[slot.name] >= 1 for slot, value in numbers if slot.name in bounds)
 
     def _is_under_ceilings(self, state: State) -> bool:
         types = self.model.variables
