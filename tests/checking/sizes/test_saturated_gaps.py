@@ -250,6 +250,11 @@ def test_none_is_within_the_bound_of_a_falling_number():
     assert_verdict(with_variables(use, "c = Var(Optional(int), initial=0)"), VIOLATED)
 
 
+def test_a_number_that_only_the_search_knows_to_be_constant_stays_the_lowest():
+    use = "self.flag = b > self.c + 5; self.c = a if self.d == 500 else self.c; self.d = 1"
+    assert_verdict(with_variables(use, "c = Var(int)", "d = Var(int)"), VIOLATED)
+
+
 STANDBY = """
 from conclave import *
 

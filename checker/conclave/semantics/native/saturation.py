@@ -7,7 +7,7 @@ import numpy as np
 
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.semantics.interpreter.gaps import Gaps, NumberClass
-from conclave.semantics.interpreter.number_slots import Encoding, number_slots
+from conclave.semantics.interpreter.number_slots import Encoding, number_slots, slot_values
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.native.kernels.structs import NumberPlace, SaturatedClass, Saturation
@@ -61,7 +61,11 @@ class NativeGaps:
         self._arrays += places, bits
         end = places.ctypes.data + places.nbytes
         highest = self._room - 1 - numbers.increase
-        return SaturatedClass.new(first=places, end=end, anchor=numbers.anchor, highest=highest, bits=bits)
+        # A narrow ``int`` may make a cell constant, which then has no place.
+        model = layout.system.model
+        initial = slot_values(model, next(model.initial_states()))
+        anchor = max([numbers.anchor, *(value for slot, value in initial if slot in cells and slot not in stored)])
+        return SaturatedClass.new(first=places, end=end, anchor=anchor, highest=highest, bits=bits)
 
 
 def _places(cell: CellPlace, encoding: Encoding) -> Iterator[NumberPlace]:
