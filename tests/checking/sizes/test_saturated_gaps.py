@@ -255,6 +255,31 @@ def test_a_number_that_only_the_search_knows_to_be_constant_stays_the_lowest():
     assert_verdict(with_variables(use, "c = Var(int)", "d = Var(int)"), VIOLATED)
 
 
+def test_a_formula_may_name_the_number_in_a_message():
+    source = """
+from conclave import *
+
+class Numbered(Model):
+    serial = Var(int)
+    net = Network(Range(2), carries=int, order=ANY)
+
+    @rule()
+    def tell(self):
+        when(self.net.count(0, 1) == 0)
+        self.serial += 1
+        self.net.send(0, 1, self.serial)
+
+    @receive(net, fair=None)
+    def hear(self, i, sender, serial):
+        pass
+
+    @temporal
+    def skips(self):
+        return always(~step("hear(serial=12)"))
+"""
+    assert_verdict(Question(source).about("skips"), VIOLATED)
+
+
 STANDBY = """
 from conclave import *
 

@@ -8,11 +8,12 @@ from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.questions import uses_zones
 from conclave.engines.liveness.graph.labels import queues_with_unstable_head
+from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.lifted_bounds import SATURATED, is_saturated
 from conclave.language.data.sizes import INT_SIZE, SIZES, resized, size_overrides
 from conclave.language.election import has_leaders
-from conclave.language.formulas.formula import atoms_of
+from conclave.language.formulas.formula import atoms_of, steps_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
@@ -104,6 +105,7 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
     with suppress(ModelMistake):  # a loop or a table may have an entry for each value of an ``int``
         system, _, found = analyze(request, lambda _, encoding: encoding.type.is_open)
         _anchor_initial_values(system, found)
+        _hide_named_messages(request, found)
         growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
         classes = [NumberClass(frozenset(uses.slots), uses.anchor, uses.increase, uses.reach) for uses in growing]
         if classes:
@@ -121,6 +123,18 @@ def _anchor_initial_values(system: TransitionSystem, found: NumberUses) -> None:
             for slot, number in slot_values(model, (*first[:place], value, *first[place + 1 :])):
                 if number > 0:
                     found.of[slot].anchor = max(found.of[slot].anchor, number)
+
+
+def _hide_named_messages(request: Request, found: NumberUses) -> None:
+    """A formula with ``step("hear(term=12)")`` reads a number from a label, which no expression shows."""
+    rules = {rule.name: rule for rule in request.model.rules}
+    for text in (text for _, formula in request.selection.temporal for text in steps_of(formula) if "=" in text):
+        with suppress(UsageError):  # the search reports it
+            for name in parse_step_names(request.model, text):
+                rule = rules[name.rule]
+                if dict(name.required).keys() & rule.message_names[2:]:
+                    for slot, uses in found.of.items():
+                        uses.is_opaque |= slot.variable == rule.network
 
 
 def _blurs_fairness(system: TransitionSystem, classes: list[NumberClass]) -> bool:
