@@ -6,6 +6,7 @@ from random import Random
 import numpy as np
 import pytest
 
+from conclave.base.deadline import Deadline
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes import saturation
 from conclave.checking.sizes.growing_numbers import growing_numbers
@@ -278,6 +279,11 @@ class Numbered(Model):
         return always(~step("hear(serial=12)"))
 """
     assert_verdict(Question(source).about("skips"), VIOLATED)
+
+
+def test_the_analysis_unrolls_no_loop_over_a_wide_int(tmp_path):
+    use = "self.flag = any(j > k + 9 for k in range(a) for j in range(b))"
+    assert growing_numbers(Request(model_of(PAIR.format(use=use), tmp_path), deadline=Deadline(10))) is None
 
 
 STANDBY = """

@@ -20,7 +20,7 @@ from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.compiler.compile import compile_model
-from conclave.semantics.compiler.number_uses import NumberUses, RecordingTerms, Uses
+from conclave.semantics.compiler.number_uses import LongRange, NumberUses, RecordingTerms, Uses
 from conclave.semantics.compiler.reuse import FINDINGS
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.gaps import NumberClass
@@ -64,7 +64,10 @@ class GrowingNumbers(NamedTuple):
 
 def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> Analysis:
     """Follow some slots through the steps, and all that the request asks of a state. Raises ``ModelMistake``."""
-    system = _compiled(request)
+    try:
+        system = _compiled(request)
+    except LongRange:
+        raise ModelMistake("a range() ends at an int", "declare that number as a Range") from None
     assert isinstance(system.terms, RecordingTerms)
     slots = {slot: encoding for slot, encoding in number_slots(system.model).items() if is_number(slot, encoding)}
     return Analysis(system, system.terms, NumberUses(system, slots))

@@ -72,6 +72,7 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
 
     # Any number between the extreme bounds may occur, each under a condition of its own.
     numbers = range(start.low, stop.high) if step > 0 else range(start.high, stop.low, -1)
+    terms.note_range(len(numbers))
     require_unrollable(len(numbers), node)
     entries = []
     for k in map(terms.int, numbers):

@@ -16,6 +16,12 @@ from conclave.semantics.interpreter.number_slots import Encoding, Slot
 from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, is_minimum, postorder, subterms
 from conclave.semantics.transitions.system import TransitionSystem
 
+_MAX_TURNS = 256
+
+
+class LongRange(Exception):
+    """A loop has a turn for each value of a wide ``int``. Unrolling it would take longer than most searches."""
+
 
 class RecordingTerms(Terms):
     """Has no tests for the overflow of an ``int``, and records what would be in no expression.
@@ -36,6 +42,10 @@ class RecordingTerms(Terms):
 
     def note_bound(self, line: int, condition: Expr) -> None:
         self.bounds[line].add(condition)
+
+    def note_range(self, turns: int) -> None:
+        if turns > _MAX_TURNS:
+            raise LongRange
 
     def _note_ends(self, a: Expr, b: Expr) -> None:
         for lower, upper in ((a, b), (b, a)):

@@ -540,6 +540,9 @@ class Terms:
     def note_bound(self, line: builtins.int, condition: Expr) -> None:
         """A subclass can observe each ``within``."""
 
+    def note_range(self, turns: builtins.int) -> None:
+        """A subclass can observe each ``range`` that depends on the state."""
+
     def fits(self, least: builtins.int, a: Expr, most: builtins.int, is_open: builtins.bool) -> Expr:
         """Test that a number fits its type. A subclass can tell that from the tests of the model."""
         return self.between(least, a, most)
