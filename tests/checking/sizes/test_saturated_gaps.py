@@ -286,6 +286,13 @@ def test_the_analysis_unrolls_no_loop_over_a_wide_int(tmp_path):
     assert growing_numbers(Request(model_of(PAIR.format(use=use), tmp_path), deadline=Deadline(10))) is None
 
 
+@pytest.mark.parametrize(
+    ("initial", "use"), [(0, "self.wait = 5000"), (150, "self.wait = min(2 * self.wait, 4800)"), (7000, "pass")]
+)
+def test_a_back_off_in_another_int_leaves_the_proof(initial, use):
+    assert_verdict(with_variables(f"self.flag = b > a; {use}", f"wait = Var(int, initial={initial})"), PROVED)
+
+
 STANDBY = """
 from conclave import *
 

@@ -31,6 +31,8 @@ from conclave.semantics.transitions.system import TransitionSystem
 
 WIDE_INT = 1 << 10
 """Five such numbers fit into a message. A test that even this size decides makes its number opaque."""
+MAX_ROOM = 1 << 16
+"""Another ``int`` may hold a duration, such as a minute in milliseconds."""
 _MAX_ANCHOR = 256
 _MAX_REACH = 32
 """A search counts up to these in full."""
@@ -46,11 +48,13 @@ class Analysis(NamedTuple):
 class GrowingNumbers(NamedTuple):
     """largest: the largest constant that any ``int`` meets.
 
+    ceiling: a guess of how high an ``int`` gets that does not grow forever.
     blurs_fairness: whether fairness tells messages apart by such numbers, so that a saturated loop may seem unfair.
     """
 
     classes: list[NumberClass]
     largest: int
+    ceiling: int
     blurs_fairness: bool
 
     @property
@@ -75,7 +79,7 @@ def analyze(request: Request, is_number: Callable[[Slot, Encoding], bool]) -> An
 
 def _compiled(request: Request) -> TransitionSystem:
     """A check compiles once for all questions that differ only in the sizes of ``_UNREAD``, or ask less."""
-    model = resized(request.model, {INT_SIZE: WIDE_INT})
+    model = resized(request.model, {INT_SIZE: max(WIDE_INT, size_overrides(request.model).get(INT_SIZE, 0))})
     sizes = {name: size for name, size in size_overrides(model).items() if name not in _UNREAD}
     identity = type(model), {**model.parameters, SIZES: sizes}, is_saturated(model)
     names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
@@ -106,14 +110,16 @@ def can_saturate(uses: Uses) -> bool:
 def growing_numbers(request: Request) -> GrowingNumbers | None:
     """Return None if there are none."""
     with suppress(ModelMistake):  # a loop or a table may have an entry for each value of an ``int``
-        system, _, found = analyze(request, lambda _, encoding: encoding.type.is_open)
+        system, terms, found = analyze(request, lambda _, encoding: encoding.type.is_open)
         _anchor_initial_values(system, found)
         _hide_named_messages(request, found)
         growing = [uses for uses in found.classes if uses.increase and can_saturate(uses)]
         classes = [NumberClass(frozenset(uses.slots), uses.anchor, uses.increase, uses.reach) for uses in growing]
         if classes:
             largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
-            return GrowingNumbers(classes, largest, _blurs_fairness(system, classes))
+            constants = terms.constants if len(growing) < len(found.classes) else ()
+            ceiling = max((constant for constant in constants if constant < MAX_ROOM), default=0)
+            return GrowingNumbers(classes, largest, ceiling, _blurs_fairness(system, classes))
     return None
 
 

@@ -13,7 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.spurious import SPURIOUS
 from conclave.checking.questions import uses_zones
-from conclave.checking.sizes.growing_numbers import WIDE_INT, GrowingNumbers, growing_numbers
+from conclave.checking.sizes.growing_numbers import MAX_ROOM, WIDE_INT, GrowingNumbers, growing_numbers
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.lifted_bounds import (
     CHOSEN_BOUND,
@@ -145,12 +145,15 @@ class _Saturation:
         limit = max(sizes[SATURATED], *(one.reach + 1 for one in numbers.classes))
         room = max(sizes.get(INT_SIZE, 0), 1 << (numbers.largest + 4 * limit).bit_length())
         may_be_other_number = True
-        while room <= WIDE_INT:
+        while room <= MAX_ROOM:
             model = resized(request.model, {INT_SIZE: room, SATURATED: limit})
+            if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
+                return self._search_with_room(replace(request, model=model))
             gaps = Gaps(_with_real_numbers(model), numbers.classes, limit)
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
                 return _search(replace(request, model=model, gaps=gaps), numbers)
-            if gaps.has_too_many_choices or not (gaps.lacks_room or may_be_other_number):
+            may_fit = room < WIDE_INT and (gaps.lacks_room or may_be_other_number)
+            if gaps.has_too_many_choices or not (may_fit or room <= numbers.ceiling):
                 break
             may_be_other_number &= bool(gaps.lacks_room)
             room *= 4
@@ -172,7 +175,8 @@ def _about(request: Request, model: Model, names: Collection[str]) -> Request:
 def _with_real_numbers(model: Model) -> Model:
     for bits in _REAL_BITS:
         with suppress(ModelMistake):  # a message has only so many bits
-            return resized(model, {INT_SIZE: 1 << bits, LIFTED: 1 << bits})
+            size = max(1 << bits, 2 * size_overrides(model)[INT_SIZE])
+            return resized(model, {INT_SIZE: size, LIFTED: size})
     raise CannotSaturate
 
 

@@ -76,6 +76,8 @@ _FIRST_SLOTS = 80
 """The explorer starts with shorter links if they would hold more messages than this in all. With many nodes, each
 further slot multiplies the states that it finds until a link that grows forever is full.
 """
+_LARGE_INT = 64
+"""If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 _LINK_BITS = 63
 """A link whose messages have at most this many bits takes one word of the state."""
 
@@ -171,6 +173,9 @@ class _SizeSearch:
 
     def check(self) -> Run:
         model = self._request.model
+        is_untried = self._ends_growth and not self._request.is_follow_up and SATURATED not in size_overrides(model)
+        if is_untried and _values(model).get(INT_SIZE, 0) > _LARGE_INT:
+            model = resized(model, {SATURATED: first_gap(model)})
         if self._ends_growth and is_saturated(model):
             if (saturated := self._saturated(model)) is not None:
                 return saturated
@@ -260,7 +265,8 @@ class _SizeSearch:
             # If the trace has a loop that can be repeated forever, no size suffices.
             may_saturate = self._ends_growth and SATURATED not in size_overrides(result.model)
             with interruptible(self._request.deadline):
-                is_growing = may_saturate and overflow.size.name == INT_SIZE and keeps_growing(trace)
+                is_int = may_saturate and overflow.size.name == INT_SIZE
+                is_growing = is_int and (overflow.needed > _LARGE_INT or keeps_growing(trace))
                 growth = PumpingResult() if is_growing else find_pump(trace, overflow)
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):

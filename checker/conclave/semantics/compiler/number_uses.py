@@ -28,6 +28,7 @@ class RecordingTerms(Terms):
 
     capped: the numbers whose highest value has decided a test, as in ``x < 10**9``.
     floored: those whose lowest value has.
+    constants: those that an ``int`` is computed from, or that have decided such a test.
     bounds: by its line, the conditions of each ``within``.
     """
 
@@ -35,9 +36,12 @@ class RecordingTerms(Terms):
         super().__init__()
         self.capped: set[Expr] = set()
         self.floored: set[Expr] = set()
+        self.constants: set[int] = set()
         self.bounds = defaultdict[int, set[Expr]](set)
 
     def fits(self, least: int, a: Expr, most: int, is_open: bool) -> Expr:
+        if is_open:
+            self.constants.update(part.data for part in subterms([a]) if part.is_const)
         return self.true if is_open and not a.is_const else super().fits(least, a, most, is_open)
 
     def note_bound(self, line: int, condition: Expr) -> None:
@@ -52,6 +56,8 @@ class RecordingTerms(Terms):
             if lower.kind is Sort.INT and lower.high <= upper.low:
                 self.capped.add(lower)
                 self.floored.add(upper)
+                if upper.is_const and not lower.is_const:
+                    self.constants.add(upper.data)
 
     def eq(self, a: Expr, b: Expr) -> Expr:
         self._note_ends(a, b)

@@ -13,6 +13,8 @@ from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.native.kernels.structs import NumberPlace, SaturatedClass, Saturation
 from conclave.semantics.native.layout import CellPlace, StateLayout
 
+_MAX_TABLE = 1024
+"""The tables lie on the stack."""
 _SATURATED_STEP = """
 define i64 @saturated_step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
   %tables = alloca [{entries} x i32]
@@ -29,7 +31,7 @@ class NativeGaps:
 
     def __init__(self, gaps: Gaps, layout: StateLayout) -> None:
         self._layout = layout
-        self._room = open_sizes(layout.system.model)[Size(INT_SIZE)]
+        self._room = min(open_sizes(layout.system.model)[Size(INT_SIZE)], _MAX_TABLE)
         self._arrays: list[object] = []  # the structs hold only their addresses
         classes = np.array([self._class(numbers).memory for numbers in gaps.classes])
         self._arrays.append(classes)
