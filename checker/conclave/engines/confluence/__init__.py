@@ -15,4 +15,5 @@ variables of ``variables.py``, within the invariant of ``invariant.py``. ``timin
 ``semantics/native/eager.py`` compiles.
 
 ``ignored_messages.py`` is a smaller proof on the same diagrams. The explorer uses it for models with durations.
+``orders.py`` makes its conditions independent of saturated gaps.
 """

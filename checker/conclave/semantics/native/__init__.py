@@ -7,6 +7,7 @@ Start with ``compiled.py``, which gives a search the addresses of the generated 
 - Steps: ``step.py`` emits the successor function, with ``guards.py``, ``errors.py`` and ``effects.py`` for the parts
   of a step. ``normalize.py`` shifts unbounded counters, and ``eager.py`` applies a partial-order reduction.
   ``obsolete.py`` and ``idle.py`` skip ignored messages, which ``link_editor.py`` takes from a link.
+  ``saturation.py`` saturates the gaps between growing numbers.
 - Properties: ``predicates.py`` emits their checks. ``probes.py`` records a state for each branch, for the audit.
 - LLVM: ``expressions.py`` translates expressions, ``assembly.py`` builds the IR as text, and ``jit.py`` compiles it.
 

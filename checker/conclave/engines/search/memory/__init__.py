@@ -12,6 +12,7 @@ and the kernels work in it without the GIL. No result depends on the number of t
 * The visited set: each shard (``shard.py``) has a hash table of roots (``kernels_buckets.py``). ``growth.py`` enlarges
   tables and dictionaries within the memory limit.
 * Fewer transitions: ``sleep_sets.py`` skips edges, but no states.
+* Growing numbers: ``kernels_gaps.py`` saturates their gaps in each successor.
 * Afterwards: temporal properties need the edges, too. ``state_graph.py`` expands all states again, unless the search
   was small enough to log its edges and has skipped none (``kernels_query.py``).
 """
