@@ -166,13 +166,12 @@ class Heartbeat(Model):
         pass
 
 
-def test_a_number_that_grows_forever_is_named_and_violations_are_reported():
+def test_a_number_that_grows_forever_in_a_sum_is_bounded_and_violations_are_reported():
     run = check(Terms)
     assert len(run.violated["small"].trace) == 11
-    assert run.verdict("positive").outcome is run.verdict("no model error").outcome is Outcome.UNKNOWN
-    reason = run.verdict("positive").reason
-    assert all(word in reason for word in ("term[0]", "timeout(i=0)", "within(self.term[i]", "Counter"))
-    assert run.sizes == ()
+    for verdict in map(run.verdict, ("positive", "no model error")):
+        assert verdict.sign == "◐" and [limit.text for limit in verdict.limits] == ["term < 16"]
+    assert check(Terms, properties="positive").verdict("positive").sign == "✓"
 
 
 def test_a_link_that_fills_forever_is_named_with_its_steps():
@@ -330,7 +329,8 @@ class Hops(Model):
 def test_sizes_inside_of_messages():
     run = check(Hops)
     assert run.holds and run.figures.states == 9
-    assert "hops in the messages of net grows" in check(Hops, most=-1).verdicts[0].reason
+    reason = check(Hops, most=-1).verdicts[0].reason
+    assert "hops in the messages of net grows" in reason and reason.endswith("within(...) in pass_on")
     with pytest.raises(ModelMistake, match="parameter message"):
         rule(message=Ping | Stop)(lambda self, message: None)
 

@@ -25,6 +25,7 @@ from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import source_of
+from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress
@@ -59,7 +60,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
         source, target = place.removeprefix(name)[1:-1].split("][")
         place, remedy = Advisor.of(model).describe_growing_link(name, source, target, _link_remedy(model, name, pump))
     else:
-        remedy = _variable_remedy(pump)
+        remedy = _variable_remedy(model, pump)
         holder = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0]
         field = place.rpartition("]")[2].lstrip(".")
         if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
@@ -120,8 +121,10 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     return f"To bound the model, {bound}"
 
 
-def _variable_remedy(pump: Pump) -> str:
+def _variable_remedy(model: Model, pump: Pump) -> str:
     if not pump.size.keyword:
+        if all(slot.name != pump.slot for slot in number_slots(model)):  # its message also holds a collection
+            return f"To bound the model, limit that number with within(...) in {pump.rule.method}"
         return "Only the explorer, in memory and without figures, checks a number that has no within(...)"
     rule = pump.rule
     names = [*(rule.message_names if rule.network else ()), *(parameter.name for parameter in rule.parameters)]
