@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Cause
-from conclave.checking.adapters.auto import counted_first
+from conclave.checking.adapters.auto import unbounded_first
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
@@ -95,28 +95,28 @@ def test_searches_in_the_background_change_no_verdict(seed):
 
 @pytest.mark.soundness
 @pytest.mark.parametrize("seed", [*seeds(1, 3), large(3), large(4), middle(5)])
-def test_the_counted_copy_answers_like_the_bounded_model(seed, monkeypatch):
-    monkeypatch.setattr(counted_first, "_LARGE", 0)
+def test_the_unbounded_copy_answers_like_the_bounded_model(seed, monkeypatch):
+    monkeypatch.setattr(unbounded_first, "_LARGE", 0)
     model = timed_election(seed, TIMEOUTS[1], **({} if seed % 2 else PATIENT))
     model = type(model)(**{**model.parameters, "slow_links": seed // 4})
     with recording() as log:
         first = run_engine(Request(model, threads=1, is_single=True), "auto")
     assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))
     if seed == 0:
-        assert [entry.question for entry in log] == ["as given", "with counters", "near ties"]
-        assert log[0].answer == "abandoned: the copy with counters answers"
+        assert [entry.question for entry in log] == ["as given", "without bounds", "near ties"]
+        assert log[0].answer == "abandoned: the copy without bounds answers"
         assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
 
 
 @pytest.mark.middle
-def test_a_loop_of_the_counted_copy_is_passed_on_and_confirmed(monkeypatch):
-    monkeypatch.setattr(counted_first, "_LARGE", 0)
+def test_a_loop_of_the_unbounded_copy_is_passed_on_and_confirmed(monkeypatch):
+    monkeypatch.setattr(unbounded_first, "_LARGE", 0)
     tying = timed_election(0, "@timeout(i=Election.Node, after=2)", higher="self.term[i] + 1", **PATIENT)
     model = type(tying)(n=2, slow_links=0)
     with recording() as log:
         result = run_engine(Request(model, properties=["termination"], threads=1, is_single=True), "auto")
     assert result.violated["termination"].beyond
-    assert [entry.question for entry in log if entry.engine == "explorer"] == ["as given", "with counters"]
+    assert [entry.question for entry in log if entry.engine == "explorer"] == ["as given", "without bounds"]
 
 
 @pytest.mark.parametrize(
@@ -170,8 +170,8 @@ class Climbs(Model):
 @pytest.mark.soundness
 @pytest.mark.parametrize("stride", [1, 3])
 @pytest.mark.parametrize(("first", "bound"), [(0, "{} < 4"), (-1, "{} < 4"), (2, "2 <= {} < 6")])
-def test_the_counted_copy_has_the_longest_run_of_the_bounded_model(first, bound, stride, monkeypatch):
-    monkeypatch.setattr(counted_first, "_LARGE", -1)
+def test_the_unbounded_copy_has_the_longest_run_of_the_bounded_model(first, bound, stride, monkeypatch):
+    monkeypatch.setattr(unbounded_first, "_LARGE", -1)
     turns = next(k for k in range(1, 9) if not eval(bound.format(first + k * stride)))
     source = CLIMBS.format(first=first, bound=bound.format("self.term[0]"), stride=stride, turns=turns)
     request = Request(define(source)["Climbs"](), threads=1)
@@ -180,7 +180,7 @@ def test_the_counted_copy_has_the_longest_run_of_the_bounded_model(first, bound,
         question.on_progress(Progress(""))  # as a large search does before it finds the violation
         return dispatch(question, "explorer")
 
-    assert list(counted_first.CountedFirst(request, search).check().violated) == ["is early"]
+    assert list(unbounded_first.UnboundedFirst(request, search).check().violated) == ["is early"]
 
 
 BEATS = """

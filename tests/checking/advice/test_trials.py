@@ -67,9 +67,9 @@ CLIMBS = """
 @pytest.mark.middle
 @settings(max_examples=cases(8))
 @given(st.integers(1, 3), st.integers(4, 15))
-def test_the_spread_that_is_named_suffices(spread, height):
-    advice = advice_on("Counter(spread=", explore(CLIMBS.format(spread=spread, height=height)))
-    assert int(re.search(r"with spread=(\d+), termination holds", advice)[1]) >= height
+def test_a_spread_that_is_too_small_needs_no_advice(spread, height):
+    run = explore(CLIMBS.format(spread=spread, height=height))
+    assert run.verdict("termination").sign == "✓" and not advice_on("spread=", run)
 
 
 def test_a_trial_goes_on_with_the_rule_that_starves_next():

@@ -2,20 +2,20 @@
 
 import pytest
 
-from conclave import Model, Param, Range, Var, check, rule, when
+from conclave import Fifo, Model, Param, Range, Var, check, rule, when
 
 
 class Laps(Model):
     length = Param(2)
     place = Var(Range(length))
-    laps = Var(int)
+    laps = Fifo(bool)
 
     @rule(start=Range(length))
     def move(self, start):
         when(self.place == start)
         self.place = (self.place + 1) % self.length
         if self.place == 0:
-            self.laps += 1
+            self.laps.append(True)
 
 
 @pytest.mark.parametrize("length", range(7, 11))

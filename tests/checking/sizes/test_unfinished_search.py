@@ -36,22 +36,20 @@ class M(Model):
     def change(self, i):
         when(self.level[i] == 1)
         self.level[i] = 0
-        {guard}
         {statement}
 """
 
-# The declaration, the statement, the start of the advice, and the sizes that the search does not exceed.
+# The declaration, the statement, and the sizes that the search does not exceed.
 GROWING = [
-    ("term = Var(Map(Node, Range(5000)))", "self.term[i] += 1", "term keeps growing", {}),
-    ("term = Var(int)", "self.term += 1", "term keeps growing", {"int": 1 << 20}),
-    ("debt = Var(Map(Node, int))", "self.debt[i] -= 1", "debt keeps falling", {"-int": 4096}),
-    ("log = Var(Fifo(Node))", "self.log.append(i)", "the length of log keeps growing", {"log": 24}),
-    ("net = Network(Node, carries=Node)", "self.net.send(0, 1, i)", "the length of a link of net", {"net": 24}),
+    ("term = Var(Map(Node, Range(5000)))", "self.term[i] += 1", {}),
+    ("debt = Var(Map(Node, int))", "self.debt[i] -= 1", {"-int": 4096}),
+    ("log = Var(Fifo(Node))", "self.log.append(i)", {"log": 24}),
+    ("net = Network(Node, carries=Node)", "self.net.send(0, 1, i)", {"net": 24}),
 ]
 
 
-def model_class(declaration: str, statement: str, guard: str = "pass", levels: int = 2):
-    source = TEMPLATE.format(declaration=declaration, statement=statement, guard=guard, levels=levels)
+def model_class(declaration: str, statement: str, levels: int = 2):
+    source = TEMPLATE.format(declaration=declaration, statement=statement, levels=levels)
     return RandomModel(source, ()).model_class
 
 
@@ -62,16 +60,14 @@ def advice(model, states: int = 30_000) -> tuple[str, int]:
     return advice_on(exploration, "give more"), exploration.search.states
 
 
-@pytest.mark.parametrize(("declaration", "statement", "start", "sizes"), GROWING)
-def test_the_suggested_bound_ends_the_growth(declaration: str, statement: str, start: str, sizes: dict) -> None:
+@pytest.mark.parametrize(("declaration", "statement", "sizes"), GROWING)
+def test_a_growing_variable_is_named_first(declaration: str, statement: str, sizes: dict) -> None:
     text, _ = advice(resized(model_class(declaration, statement)(), sizes))
-    assert text.startswith(start) and "give more" not in text
-    bound = re.search(r"(within\(.*\)) before", text)[1].replace("source, target", "0, 1")
-    assert check(model_class(declaration, statement, bound), engine="explorer").figures.complete
+    assert f"states are in {declaration.split()[0]} (" in text
 
 
 @pytest.mark.parametrize("seed", some(range(4), 1))
-def test_a_bounded_number_is_not_said_to_grow(seed: int) -> None:
+def test_the_variables_with_the_most_values_are_named(seed: int) -> None:
     size = Random(seed).randrange(12, 30)
     statement = f"self.wide[i] = (self.wide[i] + 1) % {size}"
     text, reached = advice(model_class(f"wide = Var(Map(Node, Range({size})))", statement)(n=6), 400_000)
@@ -101,27 +97,3 @@ def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int,
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))
     totals = [total for total in accumulate(exploration.search.level_sizes) if total < 200_000]
     assert growth_text._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")
-
-
-@pytest.mark.parametrize("seed", range(4))
-def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
-    random = Random(seed)
-    limit = 100 * random.randrange(300, 900)  # too many states for one slice of the search
-    declared = random.choice([f"Range({limit + 1})", "int"])
-    declaration, place = random.choice([("Var({})", "self.clock"), ("Var(Map(Node, {}))", "self.clock[i]")])
-    statement = [
-        f"when({place} < {limit}); {place} += 1",
-        f"{place} = min({place} + 1, {limit})",
-        f"{place} = ({place} + 1) % {limit}",
-        f"within({limit} > {place}); {place} += 1",
-    ][seed]
-    model = model_class(f"clock = {declaration.format(declared)}", statement)(n=7 if place == "self.clock" else 3)
-
-    text, _ = advice(resized(model, {"int": 1 << 17} if declared == "int" else {}), 2000)
-
-    assert "keeps growing" not in text and "give more" in text
-
-
-def test_a_counter_replaces_the_type_that_the_model_has() -> None:
-    text, _ = advice(model_class("term = Var(Map(Node, Range(5000)))", "self.term[i] += 1")())
-    assert re.search(r"in place of Range\((0, )?5000\)$", text)

@@ -24,7 +24,7 @@ class Suggestion:
     """``text`` says what to write, and if that has a price, what it gives up. It claims no result.
 
     change: the model as the author would edit it; None if only the author can write the edit.
-    label: names the change in its result: "with *spread=8*, termination holds".
+    label: names the change in its result: "with *slow_links=0*, termination holds".
     is_guess: whether it is offered only if the trial confirms it.
     retry: given the verdict of a trial that has not helped, returns what to try instead.
     otherwise: what remains to be said if nothing helps.

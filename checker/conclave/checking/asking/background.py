@@ -3,8 +3,8 @@
 An answer is used only for the same question. If the plan asks another one, or the process fails, the work is done in
 this process. So no verdict depends on the background.
 
-A fork imports and copies for itself, so a job pays only if this process has as much else to do. That is why the counted
-copy is searched in the foreground. Threads would not help, since most of the work is Python.
+A fork imports and copies for itself, so a job pays only if this process has as much else to do. That is why the copy
+without bounds is searched in the foreground. Threads would not help, since most of the work is Python.
 """
 
 from __future__ import annotations

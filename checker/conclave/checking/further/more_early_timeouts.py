@@ -217,7 +217,7 @@ class _Search:
         if not found.is_unbounded:
             self._sized = found.model
 
-        # What holds in the counted copy does not depend on how large the numbers are, only on how far apart.
+        # What holds in the unbounded copy does not depend on how large the numbers are, only on how far apart.
         is_brief = not request.selection.temporal and {*request.properties} <= self._first.holding_with_counters.keys()
         return revise_beyond_horizon(request, found, self._check.background, is_brief)
 

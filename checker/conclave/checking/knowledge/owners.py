@@ -7,7 +7,7 @@ from typing import Any
 
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.marks import mark_value
-from conclave.language.data.domains import Map, OptionalOf, Range, Record, Set, Variable, as_domain, is_same_domain
+from conclave.language.data.domains import Map, Range, Record, Variable, as_domain, is_same_domain
 from conclave.language.data.types import MapType, Plain, RecordType, Type
 from conclave.language.model import Model
 from conclave.language.network import Network
@@ -49,14 +49,6 @@ def owners_of(model: Model, cells: Sequence[Cell], writers: Mapping[int, set[Pla
 def is_of_environment(model: Model, variable: str) -> bool:
     declarer = next((base for base in type(model).__mro__ if variable in vars(base)), None)
     return declarer is None or is_environment_class(declarer)
-
-
-def holds_nodes(model: Model, variable: str) -> bool:
-    """Return whether each entry of a variable is a node, an optional one, or a set of them."""
-    declaration: Any = model.declared_variables.get(variable)
-    while isinstance(declaration, Variable | Map | OptionalOf | Set):
-        declaration = declaration.of
-    return any(is_same_domain(declaration, node) for node in _node_domains(model))
 
 
 def _node_domains(model: Model) -> list[Any]:

@@ -292,7 +292,7 @@ class Stepper:
         return walk
 
     def imitate(self, trace: Trace) -> Walk:
-        """Like ``repeat``, for a copy whose numbers are shifted: each step takes the message at the same place."""
+        """Like ``repeat``, for a copy that does not shift its counters: steps take the message at the same place."""
         copy = Stepper(trace.model, self.work, ())
         actions = {action.key: action for action in self.actions}
         original = copy.repeat(trace)
