@@ -145,12 +145,12 @@ FLOODS = """
 """
 COUNTS = """
     claims = ("uniqueness",)
-    turns = Var(int)
+    turns = Fifo(bool)
     @rule
     def turn(self):
-        self.turns += 1
+        self.turns.append(True)
         self.leads[0] = True
-        self.leads[1] = self.turns > 5
+        self.leads[1] = len(self.turns) > 5
 """
 CASES = {
     "not meant to recover": Case(RESIGNS, r"write (claims = all_but\(.*?\))", r"\1  #", "claims =", ("recovery",)),
@@ -170,7 +170,7 @@ CASES = {
     "term_of": Case(STALE, r"write (def term_of.*?);", r"\1", vanishes=("uniqueness",)),
     "timeout": Case(FLOODS, r"write (@timeout) in place of @rule", r"\1", "@rule"),
     "bound on a link": Case(FLOODS, r"write (within\(.*? < 2\))", r"\1; self.net.send", "self.net.send"),
-    "bound on a number": Case(COUNTS, r"begin turn with (within\(.*?\))", r"\1; self.turns += 1", "self.turns += 1"),
+    "bound on a queue": Case(COUNTS, r"begin turn with (within\(.*? < 3\))", r"\1; self.turns.", "self.turns."),
 }
 
 
