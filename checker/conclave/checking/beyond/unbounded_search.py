@@ -94,7 +94,7 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     try:
         if (copy := unbounded_copy(question)) is None:
             return Unbounded()
-        question = replace(question, model=copy, budget=budget)
+        question = replace(question, model=copy, budget=budget, asks_about_starvation=bounded.starvation is not None)
         # Ticks need an exact search to show that chance stops ties, and such ties drive the numbers apart.
         if (
             copy.parameters.get(RESOLUTION) == AUTOMATIC

@@ -87,13 +87,16 @@ def _ask_about_starvation(
 ) -> Verdict | None:
     """Search only if nothing has answered up to the horizon. ``proofs`` are those with ``budget`` early timeouts."""
     question = replace(request, model=with_sizes_of(result.model, with_early_timeouts(request.model, budget)))
+    copy = result.counted if budget == budget_of(request.model) else None  # it has all runs of the model
+    if copy is not None and copy.starvation is not None and copy.starvation.is_proof and not copy.starvation.horizon:
+        return copy.starvation
     if proofs:
         is_unbounded = budget == budget_of(request.model) and proofs[0].property in result.holding_with_counters
         return _look_beyond(question, proofs[0], is_brief=is_unbounded)
     if result.starvation is not None:
         return _look_beyond(question, result.starvation, is_brief=False)
-    if result.counted is not None and budget == budget_of(request.model):  # it has all runs of the model
-        question = replace(question, model=result.counted.model)
+    if copy is not None:
+        question = replace(question, model=copy.model)
     return search_starvation(question, partial(_ask_and_look, ask))
 
 

@@ -186,6 +186,9 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
 
     def for_real_numbers(found: Run) -> Run:
         verdicts = tuple(_with_real_runs(_carried_over(request, numbers, verdict)) for verdict in found.verdicts)
+        if found.starvation is not None:
+            stands = found.starvation.is_proof and not numbers.blurs_fairness
+            found = replace(found, starvation=_with_real_runs(found.starvation) if stands else None)
         return replace(found, model=request.model, verdicts=verdicts, is_inexact=bool(gaps.has_choice))
 
     def report(verdict: Verdict) -> None:

@@ -75,7 +75,7 @@ class UnboundedFirst:
         from conclave.checking.beyond.unbounded_copy import unbounded_copy
 
         quiet = replace(request, on_progress=self._watch_copy, on_verdict=None, on_partial_result=None)
-        question = replace(quiet, budget=self._budget, asks_about_starvation=False)
+        question = replace(quiet, budget=self._budget)
         with suppress(ModelMistake), self._unbounded_search, asking("without bounds"):
             if (model := unbounded_copy(request)) is not None:
                 self._take_unbounded(self._search(replace(question, model=model)))

@@ -248,7 +248,8 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         get_chances = _probability_query(request) if chances else None
         result = analyze_graph(exploration, result, bounds, get_chances)
 
-    if request.asks_about_starvation and exploration.persistent is None and not exploration.system.skips_states:
+    is_reduced = exploration.system.reduction or exploration.system.ignored
+    if request.asks_about_starvation and exploration.persistent is None and not is_reduced:
         result = _with_starvation(exploration, result)
     return mark_if_trivial(exploration, result)
 
