@@ -28,6 +28,7 @@ from conclave.language.data.lifted_bounds import (
     SATURATED,
     chosen_bounds,
     first_gap,
+    is_lifted,
     is_saturated,
     replaces_bounds,
 )
@@ -276,7 +277,8 @@ class _SizeSearch:
                 result = replace(result, model=resized(result.model, {SATURATED: 0}))
                 continue
             if pump is not None:
-                if not self._ends_growth or pump.size.keyword or pump.slot in chosen_bounds(result.model):
+                ignores_bound = is_lifted(result.model) or pump.slot in chosen_bounds(result.model)
+                if not self._ends_growth or pump.size.keyword or ignores_bound:
                     return self._probe(result, describe_growth(pump, result.model))
                 result = self._search(_with_bound(result.model, pump, overflow))
                 continue
