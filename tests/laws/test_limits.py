@@ -7,6 +7,7 @@ that limit, or overstates it, is refuted.
 
 from collections import defaultdict
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
@@ -111,7 +112,8 @@ NEAR_BUGS = [
 
 @pytest.mark.parametrize(("name", "factor"), NEAR_BUGS)
 def test_a_bug_near_the_limits_is_outside_the_printed_scope(name: str, factor: int) -> None:
-    question = subject(name).about("uniqueness").widened(factor)
+    """``--bounded`` keeps the bounds that saturated gaps would lift."""
+    question = replace(subject(name), is_bounded=True).about("uniqueness").widened(factor)
     assert_verdict(question, BOUNDED)
     assert_scopes_are_true(question)
 

@@ -30,6 +30,8 @@ def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     ],
 )
 def test_a_guess_is_excused_only_in_an_earlier_suite(suite: str, words: str, capsys: Capture) -> None:
+    if suite == "unknown_to_violated":  # a remainder keeps the spread from being lifted, which would refute it
+        edit("numbered_beats.py", "if message > self.seq[i]:", "if (message - self.seq[i]) % 100 > 0:")
     status, output = checked(suite, capsys)
     assert status == EXIT_OK and words in output and "warning" in output, output
 

@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from conclave.base.deadline import Cause, GaveUp
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking
 from conclave.checking.beyond.unbounded_copy import unbounded_copy
@@ -15,6 +15,7 @@ from conclave.checking.evidence import (
     Guarded,
     HoldsToHorizon,
     LookedBeyond,
+    Ran,
 )
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.language.data.lifted_bounds import (
@@ -118,7 +119,7 @@ def _without_needless_faults(request: Request, run: Run) -> Run:
         return run
 
     faultless = resized(run.model, {WITHOUT_FAULTS: 1})
-    with suppress(ModelMistake, GaveUp), asking("a loop without faults"):  # a property may name a fault
+    with suppress(ModelMistake, UsageError, GaveUp), asking("a loop without faults"):  # a property may name a fault
         other = check_with_sizing(replace(request, model=faultless, properties=names), EXPLORER)
         verdicts = tuple(other.violated.get(verdict.property, verdict) for verdict in run.verdicts)
         return replace(run, verdicts=verdicts, interrupted=other.interrupted)
@@ -137,8 +138,12 @@ def unbounded_evidence(result: Run, names: Collection[str], found: Unbounded) ->
             yield Guarded(verdict.property, answer.safeguards)
 
     timing = early_timeouts_suffix(result.model)
-    proved = [name for name in found.proved if name in names]
-    if proved:
+    # What is vacuous only up to the horizon keeps the name of that bound.
+    agreeing = {verdict.property for verdict in result.verdicts if not verdict.vacuous}
+    agreeing |= {answer.property for _, answer in answers if answer.vacuous}
+    proved = [name for name in found.proved if name in names and name in agreeing]
+    if proved and found.run is not None:
+        yield Ran(found.run)
         yield DetailNote(f"{', '.join(proved)}: proved beyond the horizon, too, with saturated gaps{timing}")
     yield from (Figure(answer.failover) for _, answer in answers if answer.failover and answer.property in proved)
     yield LookedBeyond(names, found.holding, () if timing else proved, found.run if found.holding else None)

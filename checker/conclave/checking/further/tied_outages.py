@@ -5,11 +5,12 @@ the time without a leader is bounded with ties, the limit is about that time, wh
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact
 from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Assumed, Carries, Doubt, Evidence, Variant, if_cut_short
+from conclave.checking.evidence import Answer, Assumed, Carries, Doubt, Evidence, if_cut_short
 from conclave.language.timeouts.expansion import with_endless_ties
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timeouts.timing import timing_of
@@ -23,13 +24,15 @@ _NO_TIE = Assumption(AssumptionKind.UNTIED_OUTAGES, condition="no tie during an 
 
 
 def tied_outages(check: Check) -> Iterator[Evidence]:
-    result = check.result
-    model = result.model
     timing = timing_of(check.request.model)
-    is_proved = any(proof.property == TIME_LIMIT for proof in check.proofs)
-    if not is_proved or timing.leader_within is None or not timing.random_timeouts(model.rules):
+    proof = next((proof for proof in check.proofs if proof.property == TIME_LIMIT), None)
+    if proof is None or timing.leader_within is None or not timing.random_timeouts(check.result.model.rules):
         return
 
+    result = check.result
+    if result.counted is not None and (proof.is_proved_beyond or not proof.horizon):  # the proof is about its runs
+        result = result.counted
+    model = result.model
     figure = known_figure(result)
     if figure is None:
         found = check.explore(model, [NO_STARVED_TIMEOUT.name])
@@ -42,10 +45,13 @@ def tied_outages(check: Check) -> Iterator[Evidence]:
     if figure.has_forced_ties:
         yield _doubt(f"the time is {figure}; widen the range, or give a smaller resolution=")
     elif figure.time is None or figure.time > exact(model.parameters[LEADER_WITHIN]):
-        with_ties = Variant(with_endless_ties(model), Carries.RUNS)
-        found = check.explore(with_ties.model, [TIME_LIMIT])
-        yield _doubt(f"the time is {figure}", found.verdict(TIME_LIMIT).cause)
-        yield from with_ties.answers(found)
+        found = check.explore(with_endless_ties(check.result.model), [TIME_LIMIT])
+        verdict = found.verdict(TIME_LIMIT)
+        if not found.violated and result is not check.result:
+            found = check.explore(with_endless_ties(model), [TIME_LIMIT])
+            verdict = replace(found.verdict(TIME_LIMIT), beyond=verdict.horizon)
+        yield _doubt(f"the time is {figure}", verdict.cause)
+        yield Answer(verdict, Carries.RUNS)
         yield from if_cut_short(found)
     elif figure.excludes_ties:
         yield Assumed(TIME_LIMIT, [_NO_TIE])

@@ -32,6 +32,8 @@ from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
 
 LEVELS = 1 << 16
+MAX_WORK_BACKWARD = 100_000_000
+"""About a second. Timers that drift apart give each location ever more ways out."""
 
 # What a search does with a label.
 SKIP = 0
@@ -316,6 +318,7 @@ def is_in_one(zones: ZoneSet, location: Location, matrix: Ints) -> bool:
     while zone != 0 and k < location.clocks * location.clocks:
         if matrix[k] > matrix_of(zone)[k]:
             zone = Zone(zone).older
+            zones.work += k + 1
             k = 0
         else:
             k += 1
@@ -324,9 +327,9 @@ def is_in_one(zones: ZoneSet, location: Location, matrix: Ints) -> bool:
 
 @export
 def is_in_union(zones: ZoneSet, location: Location, matrix: Ints, stack: Ints) -> int:
-    """Return whether each valuation is in some zone of the location. The matrix loses some of those that are."""
+    """Return 0 if a valuation is found in no zone of the location. The matrix loses some of the others."""
     size = location.clocks
-    if is_in_one(zones, location, matrix):
+    if zones.work > MAX_WORK_BACKWARD or is_in_one(zones, location, matrix):
         return 1
     zone = first_zone_in(zones, location, matrix)
     if zone == 0:
@@ -380,7 +383,7 @@ def add_ways_out(zones: ZoneSet, edges: Longs, count: int, slots: Longs, since: 
         if zones.is_excluded[edge.orbit] != 0:
             add_way_out(zones, edge, slots[edge.label], 0, stack)
         later = zones.newest[edge.target.number]
-        while later >= since:
+        while later >= since and zones.work <= MAX_WORK_BACKWARD:
             add_way_out(zones, edge, slots[edge.label], later, stack)
             later = Zone(later).older
     return count

@@ -27,7 +27,12 @@ from conclave.semantics.traces.trace import Trace
 
 def explain_difference(configuration: Configuration, run: Run, entry: Entry) -> str | None:
     """Return a sentence with the corrections that may have caused a difference, if there are any."""
-    is_refuted = any(one.property == entry.about and one.needs_wider_limits for one in run.verdicts)
+    is_of_0_10 = not configuration.may_predate("0.10.0")
+    is_refuted = any(
+        one.needs_wider_limits or (one.beyond and is_of_0_10)
+        for one in run.violated.values()
+        if one.property == entry.about
+    )
     if is_refuted and entry.topic is Topic.OUTCOME and configuration.may_predate("0.11.0"):
         return f"the model may be unchanged: {entry.about} fails only with wider limits than earlier versions searched"
     if entry.topic in (Topic.COVERAGE, Topic.REASON):

@@ -419,7 +419,7 @@ class RuleStatistics:
 
 def never_enabled_rules(model: Model, rules: Sequence[RuleStatistics]) -> list[str]:
     """Return the rules that a search has found disabled in all states. A timeout needs only one way to expire."""
-    methods = {rule.name: rule.method for rule in model.rules}
+    methods = {rule.name: (rule.at_head or rule).method for rule in model.rules}
     enabled = {methods.get(rule.name, rule.name) for rule in rules if rule.enabled}
     return [rule.name for rule in rules if rule.name not in enabled and methods.get(rule.name, rule.name) == rule.name]
 
