@@ -104,7 +104,7 @@ NEAR_BUGS = [
     ("cases/missed_beats,limit=5", 1),
     ("cases/missed_beats,limit=11", 4),
     ("cases/numbered_beats,partitions=1,wait=2000", 4),
-    ("cases/counted_timer,partitions=1,last=7", 4),
+    ("cases/counted_timer,partitions=1,last=6", 4),
     ("cases/wrapping_epochs,last=63", 4),
     ("cases/wrapping_epochs,last=100", 1),
 ]

@@ -57,6 +57,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.pumping import Pump, PumpingResult, find_pump
+from conclave.semantics.traces.trace import Trace
 
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
@@ -267,7 +268,7 @@ class _SizeSearch:
             may_saturate = self._ends_growth and SATURATED not in size_overrides(result.model)
             with interruptible(self._request.deadline):
                 is_int = may_saturate and overflow.size.name == INT_SIZE
-                is_growing = is_int and (overflow.needed > _LARGE_INT or keeps_growing(trace))
+                is_growing = is_int and self._seems_to_grow(trace, overflow)
                 growth = PumpingResult() if is_growing else find_pump(trace, overflow)
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
@@ -306,6 +307,11 @@ class _SizeSearch:
         if failed is not None:
             return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
         return self._with_violations(result)
+
+    def _seems_to_grow(self, trace: Trace, overflow: Overflow) -> bool:
+        """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
+        is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
+        return (is_round and self._request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)
 
     def _saturated(self, model: Model) -> Run | None:
         """The violations that are known have the shorter runs."""

@@ -39,6 +39,8 @@ _LONG_SEARCH = 12_000_000
 """Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine
 code, and name a horizon that they may not reach. If it is higher, ``benchmarks.commands five-nodes`` slows down."""
 
+_COST_OF_GAPS = 6
+"""A step takes longer with saturated gaps, and each old message adds a gap."""
 _MANY_LINKS = 7
 """With fewer links, as three nodes have, idle messages stay. Skipping them as well saves a quarter of the states of
 ``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
@@ -71,6 +73,8 @@ class DroppingCheck:
         budget = self._request.budget
         search = exploration.search
         work = search.all_in_memory.transitions * exploration.native.words
+        if exploration.system.gaps is not None:
+            work *= _COST_OF_GAPS
         is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
         if self._has_tried or not is_long or search.is_resizing:
             return
