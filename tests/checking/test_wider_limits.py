@@ -165,8 +165,9 @@ class Gaps(Model):
 
 
 def test_a_wider_spread_that_cuts_off_nothing_is_a_proof():
-    assert check(load_class(GAPS)).verdict("no model error").sign == "◐"
-    assert check(load_class(GAPS), wider=4).verdict("no model error").sign == "✓"
+    assert check(load_class(GAPS)).verdict("no model error").sign == "✓"
+    assert check(load_class(GAPS), bounded=True).verdict("no model error").sign == "◐"
+    assert check(load_class(GAPS), bounded=True, wider=4).verdict("no model error").sign == "✓"
 
 
 def test_a_demanded_scope_covers_as_many_early_timeouts():
