@@ -162,6 +162,7 @@ class TabledSystem(NativeSystem):
         self._layout = self.layout = _NumberLayout(sketch, table)
         self.words = 1
         self.is_optimized = True
+        self.gaps = None
 
         predicates = [self._predicate(prop.name, column) for prop, column in zip(properties, values, strict=True)]
         for k, prop in enumerate(properties):
