@@ -211,3 +211,28 @@ def test_what_the_compiler_refuses_stays_refused(tmp_path: Path, statement: str)
     refusal, _ = check(model(), float("inf"))
     assert isinstance(refusal, str)
     assert check(model(), 0) == (refusal, False)
+
+
+GROWING = """
+from conclave import *
+
+class M(Model):
+    term = Var(int)
+    seen = Var(int)
+
+    @rule
+    def count(self):
+        self.seen = self.term
+        self.term += 1
+
+    @invariant
+    def claim(self):
+        return {claim}
+"""
+
+
+@pytest.mark.parametrize("claim", ["self.seen <= self.term", "self.seen % 3 <= self.term"], ids=["gaps", "bound"])
+def test_a_growing_number_gets_the_same_answer(claim: str) -> None:
+    make = RandomModel(GROWING.format(claim=claim), ()).model
+    interpreted, compiled = (check(make(), patience)[0]["properties"] for patience in (0, float("inf")))
+    assert interpreted == compiled and compiled["claim"]["verdict"] == "holds"

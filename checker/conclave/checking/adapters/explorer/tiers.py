@@ -44,7 +44,7 @@ MAX_INTERPRETED_STATES = 50_000
 
 def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
     """Call ``check`` with a ``meter`` for the compiler, and again with ``tabled`` if the interpreter is ready first."""
-    if request.budget.has_many_states:
+    if request.budget.has_many_states or request.gaps is not None:  # only machine code saturates
         return check(request)
 
     request = reporting_once(request)
