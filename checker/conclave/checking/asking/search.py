@@ -38,12 +38,14 @@ class Check:
         """The copy without bounds, if its search has ended."""
         return self.result.model if self.result.counted is None else self.result.counted.model
 
-    def explore(self, model: Model, names: Iterable[str], max_states: int | None = None) -> Run:
-        """Search the compiled states. A proof depends on the answer, so it gets all the time that is left."""
+    def explore(
+        self, model: Model, names: Iterable[str], max_states: int | None = None, may_interpret: bool = False
+    ) -> Run:
+        """Search the states. A proof depends on the answer, so it gets all the time that is left."""
         question = follow_up(self.request, model, names, max_states)
         if self.result.interrupted and self.request.deadline.remaining != 0:
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
-        budget = Budget(has_many_states=True)
+        budget = Budget(has_many_states=self.request.budget.has_many_states or not may_interpret)
         if is_widened(model):  # it needs at least the reductions of the user's question
             budget.drops_messages = self.request.budget.drops_messages
             budget.has_many_zones = self.request.budget.has_many_zones

@@ -34,7 +34,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
     lasting = check.result.lasting_leader
     if lasting is None or lasting.horizon:
         model = resized(check.widest_model, {LASTING_LEADER: 1})  # a bound on the terms would end the changes
-        found = check.explore(model, [proof.property], _MAX_STATES)
+        found = check.explore(model, [proof.property], _MAX_STATES, may_interpret=True)
         lasting = found.verdict(proof.property)
         if found.interrupted:
             yield CutShort(is_interrupted=True)
