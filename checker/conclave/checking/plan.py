@@ -107,7 +107,7 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
         as_given = check.result = _as_given(check, weaker)
         for question in plan_of(check):
             with asking(question.name):
-                check.result = decide(check.result, question.evidence(check))
+                check.result = _with_valid_certificates(as_given, decide(check.result, question.evidence(check)))
         check.result = decide(check.result, weaker.evidence(check.result))
         check.result = decide(check.result, shared_counterexamples(check))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
@@ -117,11 +117,16 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
         if not request.is_follow_up:
             with asking("changing leaders"):
                 check.result = decide(check.result, changing_leaders(check))
+    return _with_valid_certificates(as_given, check.result)
+
+
+def _with_valid_certificates(as_given: Run, result: Run) -> Run:
+    """A proof stays overturned, even if a later question has another one."""
     if not any(verdict.certificate for verdict in as_given.verdicts):
-        return check.result
+        return result
     from conclave.checking.verdicts.certificates import without_overturned_certificates
 
-    return without_overturned_certificates(as_given, check.result)
+    return without_overturned_certificates(as_given, result)
 
 
 def _as_given(check: Check, weaker: WeakerQuestions) -> Run:

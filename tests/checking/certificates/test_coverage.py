@@ -150,8 +150,13 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     assert check_certificate(verdict.certificate)[1].accepted
 
 
-def test_a_proof_is_withheld_if_the_only_run_ends_at_the_horizon(tmp_path: Path) -> None:
-    assert decide(FinishesClose(), "goal", "induction", tmp_path / "proof.smt2").outcome is Outcome.UNKNOWN
+@pytest.mark.parametrize(("is_bounded", "sign"), [(True, "?"), (False, "✓")], ids=["bounded", "saturated"])
+def test_a_proof_is_withheld_if_the_only_run_ends_at_the_horizon(is_bounded: bool, sign: str, tmp_path: Path) -> None:
+    path = tmp_path / "proof.smt2"
+    name = f"{__file__}:FinishesClose"
+    request = Request(FinishesClose(), name, ["goal"], options={"certificate": path}, is_bounded=is_bounded)
+    verdict = run_engine(request, "induction").verdict("goal")
+    assert (verdict.sign, verdict.certificate, path.exists()) == (sign, None, False)
 
 
 @pytest.mark.middle

@@ -72,7 +72,7 @@ def without_overturned_certificates(earlier: Run, revised: Run) -> Run:
             path.unlink()
         notes = [note for note in revised.notes if not (isinstance(note, CertificateNote) and note.path == path)]
         notes.append(f"no certificate is kept: {proof.property} is proved only within limits that hide this result")
-        revised = replace(revised, notes=tuple(notes))
+        revised = replace(revised, notes=tuple(dict.fromkeys(notes)))
     return revised
 
 
