@@ -81,13 +81,9 @@ GROWING = {
 
 
 @pytest.mark.parametrize("body", GROWING.values(), ids=GROWING)
-def test_a_number_that_grows_is_bounded_where_it_is_increased(run, body):
-    source = f"{HEAD}class M(Model):\n    Node = Range(2){body}"
-    ((bound, line),) = re.findall(r"(within\(.*?\)) before line (\d+)", run(source).verdict("no model error").reason)
-    lines = source.splitlines()
-    lines.insert(int(line) - 1, re.match(" *", lines[int(line) - 1])[0] + bound)
-    bounded = run("\n".join(lines))
-    assert bounded.holds and bounded.figures.complete and bounded.figures.states > 3
+def test_a_number_that_grows_needs_no_edit(run, body):
+    verdict = run(f"{HEAD}class M(Model):\n    Node = Range(2){body}").verdict("no model error")
+    assert verdict.sign + verdict.qualifier == ("◐ while version > -16" if "version - 1" in body else "✓")
 
 
 @pytest.mark.parametrize(

@@ -77,9 +77,18 @@ class Endless(Bounded):
         self.x += 2
 
 
+class Doubling(Bounded):
+    def up(self):
+        self.x = 2 * self.x + 2
+
+
+def test_a_goal_that_a_growing_number_skips_is_unreachable():
+    assert list(check(Endless).violated) == ["near", "far"]
+
+
 def test_a_goal_unreached_in_a_partial_search_is_unknown():
     assert [one.outcome for one in check(Bounded).verdicts[1:]] == [Outcome.HOLDS, Outcome.UNKNOWN]
-    assert {one.outcome for one in check(Endless).verdicts} == {Outcome.UNKNOWN}
+    assert {one.outcome for one in check(Doubling).verdicts[1:]} == {Outcome.UNKNOWN}
     assert check(Bounded, engine="simulate").verdict("far").outcome is Outcome.UNKNOWN
 
 

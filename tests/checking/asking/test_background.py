@@ -60,7 +60,7 @@ def test_walks_that_have_found_nothing_are_not_repeated(tmp_path, monkeypatch):
     walked = look._walked
     here = []  # a forked process appends to a copy
     monkeypatch.setattr(look, "_walked", lambda *arguments: here.append(1) or walked(*arguments))
-    model = draft(tmp_path, CLIMB, claim="self.term[0] >= 0")
+    model = draft(tmp_path, CLIMB, claim="self.term[0] % 5 <= self.term[0]")  # gaps cannot prove it
 
     expected = summary(model, ["claim"], may_fork=False)
     assert len(here) == 1
@@ -78,10 +78,10 @@ def test_walks_beside_the_temporal_properties_change_no_verdict(seeds):
     map_examples(compare, strategy_of(election_blanks), seeds=seeds)
 
 
-def test_the_counted_copy_is_not_searched_again(tmp_path):
+def test_the_unbounded_copy_is_not_searched_again(tmp_path):
     with recording() as log:
         _, notes = summary(draft(tmp_path, DUEL, appoints="True"), ["termination"], may_fork=True)
-    assert any(note.startswith("termination: proved beyond the horizon") for note in notes)
+    assert any("termination: proved beyond the horizon" in note for note in notes)
     assert [entry.is_in_background for entry in log if entry.question == "beyond the horizon"] == [False]
 
 
