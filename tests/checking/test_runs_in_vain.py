@@ -75,11 +75,13 @@ def source(bound: str) -> str:
     )
 
 
-@pytest.mark.parametrize("bound", BOUNDS)
-def test_unknown_if_the_bound_ends_every_run_before_the_goal(bound):
-    run = check(define(source(bound))["Tries"], engine="explorer", needed=5)
+@pytest.mark.parametrize(
+    ("bound", "bounded", "sign"), [("within", False, "?"), ("counter", True, "?"), ("counter", False, "✓")]
+)
+def test_unknown_if_a_bound_that_stays_ends_every_run_before_the_goal(bound, bounded, sign):
+    run = check(define(source(bound))["Tries"], engine="explorer", needed=5, bounded=bounded)
     linear = [f"p{k}" for k, claim in enumerate(OWED) if not claim.startswith("recoverable")]
-    assert {run.verdict(name).outcome for name in linear} == {Outcome.UNKNOWN}
+    assert {run.verdict(name).sign for name in linear} == {sign}
     assert run.verdict(f"p{len(OWED)}").outcome is Outcome.HOLDS
 
 

@@ -99,9 +99,9 @@ class Terms(Single):
         self.leads[i] = False
 
 
-@pytest.mark.parametrize(("crashes", "text"), [(1, "10"), (2, "at least 10")])
-def test_a_horizon_leaves_the_worst_case_open(crashes, text):
-    assert str(run(Terms, "recovery", crashes=crashes, restarts=crashes).failover) == text
+@pytest.mark.parametrize(("crashes", "bounded", "text"), [(1, True, "10"), (2, True, "at least 10"), (2, False, "10")])
+def test_a_horizon_leaves_the_worst_case_open_unless_it_is_lifted(crashes, bounded, text):
+    assert str(run(Terms, "recovery", crashes=crashes, restarts=crashes, bounded=bounded).failover) == text
 
 
 class Detour(Single):
