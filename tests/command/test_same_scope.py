@@ -16,9 +16,9 @@ BOUNDED = "up to the horizon"
 
 
 def test_json_names_the_horizon_only_of_proofs_that_end_there(capsys):
-    main(["run", VOTE, "early_timeouts=1", "--json"])
-    found = json.loads(capsys.readouterr().out)["properties"]
     for name, is_bounded in [("uniqueness", True), ("termination", False)]:
+        main(["run", VOTE, "early_timeouts=1", "--json", *["--bounded"] * is_bounded])
+        found = json.loads(capsys.readouterr().out)["properties"]
         extent = found[name]["extent"]
         assert (BOUNDED in found[name]["scope"]) == extent["horizon"] == is_bounded
         assert any(limit["kind"] == "within" for limit in extent["limits"]) == is_bounded
@@ -30,7 +30,8 @@ def result():
 
 
 def test_a_row_names_the_horizon_if_any_proof_ends_there(result):
-    beyond, bounded = result.verdict("termination"), result.verdict("uniqueness")
+    beyond = result.verdict("termination")
+    bounded = check(VOTE, early_timeouts=1, bounded=True).verdict("uniqueness")
     assert "while term[i] < 3" not in caveat_of([beyond])
     assert "while term[i] < 3" in caveat_of([beyond, bounded])
 
@@ -44,4 +45,4 @@ def test_a_doubt_brings_the_horizon_back(result):
 def test_a_grid_names_the_proofs_that_go_beyond(capsys, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     main(["run", VOTE, "early_timeouts=0..1", "--property", "termination"])
-    assert "beyond the horizon: termination\n" in capsys.readouterr().out
+    assert "beyond the horizon: no model error, termination\n" in capsys.readouterr().out

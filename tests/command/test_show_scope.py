@@ -138,8 +138,8 @@ def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():
     result = check(Knocking, properties=["termination", "served"])
     assert result.holds and not any(verdict.vacuous for verdict in result.verdicts)
     text = f"{scope_text(result)}\n{notes_text(result)}"
-    assert "serial < 3" not in text and verdicts_text(result).count("serial < 3") == 1
-    assert re.search("◐ no model error +holds while serial < 3", verdicts_text(result))
+    assert "serial < 3" not in text + verdicts_text(result)
+    assert re.search("✓ no model error +holds", verdicts_text(result))
     assert "any number of early timeouts" in text and "at most 1 early" not in text
 
 

@@ -115,7 +115,7 @@ def test_a_suite_can_require_proofs(conclave: Command) -> None:
 
 def test_a_required_proof_does_not_depend_on_the_budget(conclave: Command, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(WIDENING_SECONDS, "60")
-    Path("gaps.py").write_text(GAPS)
+    Path("gaps.py").write_text(GAPS.replace("self.ahead - self.behind", "(self.ahead - self.behind) % 100"))
     write_suite("require_proof = true", model="gaps.py")
     assert "for the proof, write wider = 4" in conclave("check s.toml", EXIT_FAILED)
     edit("s.toml", "require_proof", "wider = 4\nrequire_proof")
@@ -139,6 +139,7 @@ def test_an_invalid_key_is_refused_with_its_line(keys: list[str], words: str, co
 
 def test_a_recording_does_not_depend_on_the_budget(conclave: Command, monkeypatch: pytest.MonkeyPatch) -> None:
     shutil.copy(Path(__file__).parent.parent / "released" / "ad17e7e6" / "numbered_beats.py", ".")
+    edit("numbered_beats.py", "message > self.seq[i]", "(message - self.seq[i]) % 100 > 0")  # so the spread stays
     keys = ("parameters = { partitions = 1, wait = 2000 }", 'only = ["uniqueness"]', 'engine = "auto"')
     write_suite(*keys, 'decided_by = { uniqueness = "explorer" }', model="numbered_beats.py")
     assert "at most 2 ahead" in conclave("check s.toml --record")

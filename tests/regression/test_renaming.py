@@ -108,3 +108,8 @@ def test_diff(source: str, expected: int, latency: str, recorded: Path, tmp_path
     new.write_text(source)
     status, output = command("diff", str(recorded.with_name("old.py")), str(new), *f"latency={latency}".split())
     assert status == expected, output
+
+
+def test_a_dead_rule_is_not_taken_for_another_in_silence(recorded: Path, tmp_path: Path) -> None:
+    _, output = check(SAME["idle"], recorded, tmp_path)
+    assert "warning" in output and "taken for idle" in " ".join(output.split())

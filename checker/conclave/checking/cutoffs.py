@@ -14,7 +14,6 @@ from conclave.checking.questions import has_default_stall, longest_stall
 from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.data.sizes import describe_sizes
 from conclave.language.faults.clocks import Clocks
-from conclave.language.faults.queued_faults import BEHIND
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -26,7 +25,6 @@ from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.covering import is_lifted
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import LimitKind
-from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -98,7 +96,12 @@ def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 def _of_queued_faults(model: Model, proof: Verdict) -> Iterator[Cutoff]:
     """The time without a leader needs a fault of each message in the instant in which it is sent."""
     faults = [rule for rule in model.rules if rule.function is None and rule.network in fifo_networks(model)]
-    if not faults or not timing_of(model).has_durations or (proof.failover is None and proof.property != TIME_LIMIT):
+    if not faults or not timing_of(model).has_durations:
+        return
+    from conclave.language.faults.queued_faults import BEHIND
+    from conclave.semantics.results.outage import TIME_LIMIT
+
+    if proof.failover is None and proof.property != TIME_LIMIT:
         return
     steps = (step for system in kept_systems() for step in system.instances)
     bursts = (Counter((sent.network, sent.source, sent.target) for sent in step.sent) for step in steps)

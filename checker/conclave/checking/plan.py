@@ -22,7 +22,6 @@ from conclave.checking.beyond.revision import beyond_horizon, start_first_walks,
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
-from conclave.checking.further.changing_leaders import changing_leaders
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
 from conclave.checking.further.weaker import WeakerQuestions
@@ -114,7 +113,9 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
 
         if check.result.bounded or request.wider > 1:
             _widen(check, run_check)
-        if not request.is_follow_up:
+        if "recovery" in request.selection.names and not request.is_follow_up:
+            from conclave.checking.further.changing_leaders import changing_leaders
+
             with asking("changing leaders"):
                 check.result = decide(check.result, changing_leaders(check))
     return _with_valid_certificates(as_given, check.result)

@@ -311,7 +311,13 @@ class _SizeSearch:
     def _seems_to_grow(self, trace: Trace, overflow: Overflow) -> bool:
         """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
         is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _values(trace.model)[INT_SIZE] + 1
-        return (is_round and self._request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)
+        if not ((is_round and self._request.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
+            return False
+        from conclave.checking.sizes.growing_numbers import growing_numbers
+
+        # A number that has not passed its constants yet may end at one.
+        numbers = growing_numbers(replace(self._request, model=resized(trace.model, {SATURATED: 1})))
+        return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
 
     def _saturated(self, model: Model) -> Run | None:
         """The violations that are known have the shorter runs."""

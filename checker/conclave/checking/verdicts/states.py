@@ -11,7 +11,6 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
-from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
@@ -131,6 +130,8 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
+    from conclave.checking.asking.spurious import unless_spurious
+
     builder = verdict_builder_for(exploration)
     prop = exploration.properties[k]
 

@@ -45,6 +45,13 @@ class RuleAction(Enum):
     DUPLICATE = "duplicate"
 
 
+def after_fault(queue: tuple[Plain, ...], place: int, action: RuleAction) -> tuple[Plain, ...]:
+    """Return a queue in which an item is doubled, or else removed."""
+    if action is RuleAction.DUPLICATE:
+        return queue[: place + 1] + queue[place:]
+    return queue[:place] + queue[place + 1 :]
+
+
 class Expiry(Enum):
     """The ways in which a ``@timeout`` expires. Each is a rule, named by the method and this suffix."""
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.language.classes.bound_rules import Rule, RuleAction, RuleParameter
-from conclave.language.data.types import IntType, Plain
+from conclave.language.data.types import IntType
 from conclave.language.network import FIFO
 from conclave.language.rules import Fairness
 
@@ -43,10 +43,3 @@ def queued_faults(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
 
 def queued_fault(model: Any, target: Any, source: Any, behind: int) -> None:
     """The network loses or duplicates a message that is not the next to arrive."""
-
-
-def after_fault(queue: tuple[Plain, ...], place: int, action: RuleAction) -> tuple[Plain, ...]:
-    """Return a queue in which an item is doubled, or else removed."""
-    if action is RuleAction.DUPLICATE:
-        return queue[: place + 1] + queue[place:]
-    return queue[:place] + queue[place + 1 :]

@@ -14,7 +14,6 @@ from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.faults.party_cuts import has_party_cuts
-from conclave.language.faults.queued_faults import queued_faults
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, Pace, RuleKind
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT
@@ -168,6 +167,8 @@ def _with_clock(model: Any, clock: Timing, rules: Sequence[Rule]) -> Iterator[Ru
         if links.stall_ends:
             doc = stall_ends.__doc__ or ""
             yield Rule(links.stall_ends, RuleKind.RULE, Fairness.NONE, ends, function=stall_ends, doc=doc, first_node=1)
+
+    from conclave.language.faults.queued_faults import queued_faults
 
     yield from queued_faults(model, rules)
 

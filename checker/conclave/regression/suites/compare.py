@@ -275,9 +275,13 @@ def _rule_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
     dead = dead_rules(configuration, result) if expects_live_rules(configuration) else None
     never = {*configuration.never}
     unlisted = {*(dead or ())} - never
-    # They have been renamed. If another rule has died instead, the number of transitions shows that.
-    if "transitions" in configuration.sizes and len(unlisted) == len(never - {*existing}):
-        never = never & {*existing} | unlisted
+    gone = never - {*existing}
+    if configuration.is_recorded and len(unlisted) == len(gone):
+        never = never - gone | unlisted
+        # Only the number of transitions tells a renaming from a rule that has died while a dead one was deleted.
+        for name in sorted(unlisted) if "transitions" not in configuration.sizes else ():
+            entry = compared(Topic.SIZE, f"rule {name}", "to be enabled", "never enabled")
+            yield replace(entry, status=Status.EXCUSED, excuse=f"it is taken for {' or '.join(sorted(gone))}, renamed")
     if NOT_SEARCHED not in result.left_out.values():
         _require_known(configuration, "rule", never, existing, left_out={})
 

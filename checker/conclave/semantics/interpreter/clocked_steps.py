@@ -18,11 +18,10 @@ from itertools import chain, compress, repeat, takewhile
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelFault, ModelMistake
-from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.bound_rules import Expiry, after_fault
 from conclave.language.classes.model_state import plain_value, sent_messages
 from conclave.language.data.types import Plain
 from conclave.language.election import lacks_leader
-from conclave.language.faults.queued_faults import after_fault
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import FIFO
 from conclave.language.params import UNLIMITED

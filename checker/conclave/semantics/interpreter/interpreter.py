@@ -11,6 +11,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
+from conclave.language.classes.bound_rules import after_fault
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
 from conclave.language.data.lifted_bounds import ceilings_of, chosen_bounds, ignores_bounds, lifted_lines
@@ -18,7 +19,6 @@ from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
 from conclave.language.faults.partial_sends import last_sent_variables
-from conclave.language.faults.queued_faults import after_fault
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Pace
