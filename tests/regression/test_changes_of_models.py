@@ -52,7 +52,7 @@ class Standby(Election):
 """
 
 WORSE = {
-    "no own fault": (r"    @fault.*\n", ""),
+    "no own fault": (r"    @fault.*\n(.+\n)+", ""),
     "lax limit": (r"Param\(2000\)", "Param(20000)"),
     "no limit": (r"    leader_within.*\n", ""),
     "own terms": (r"\Z", "    def term_of(self, i):\n        return i\n"),

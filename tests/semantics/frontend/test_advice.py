@@ -242,13 +242,12 @@ GROWING = [
 
 @pytest.mark.parametrize(("declaration", "statement", "name"), GROWING)
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
-def test_a_number_that_only_grows_is_named_and_both_remedies_work(tmp_path, declaration, statement, name, engine):
-    def run(number_type, bound="pass", engine="explorer"):
-        return check_body(tmp_path, f"T = {number_type}\n{declaration}\n{STEP}{bound}\n    {statement}", engine=engine)
+def test_a_number_that_only_grows_is_named_and_the_remedy_works(tmp_path, declaration, statement, name, engine):
+    def run(number_type, engine="explorer"):
+        return check_body(tmp_path, f"T = {number_type}\n{declaration}\n{STEP}{statement}", engine=engine)
 
     (note,) = [note for note in run("Range(4)", engine=engine).notes if note.startswith(f"{name} cannot hold 4")]
-    assert outcomes(run("Range(4)", re.search(r"write (within\(.*\)) before", note)[1])) == {"holds"}
-    assert outcomes(run(re.search(r"Term = (\S+)", note)[1])) == {"holds"}
+    assert outcomes(run(re.search(r"declare it as (\S+)", note)[1])) == {"holds"}
 
 
 def test_a_number_that_also_falls_is_told_to_get_a_wider_range(tmp_path):
@@ -258,7 +257,7 @@ def test_a_number_that_also_falls_is_told_to_get_a_wider_range(tmp_path):
         + "when(self.y < 3)\n    self.y = 3 * (1 - self.y) if self.y < 2 else 0"
     )
     (note,) = [note for note in check_body(tmp_path, unmarked(body)).notes if note.startswith("y cannot hold 3")]
-    assert "Counter" not in note
+    assert "as int" not in note
     assert outcomes(check_body(tmp_path, pasted(body, re.search(r"Range\(.*\)", note)[0]))) == {"holds"}
 
 

@@ -18,6 +18,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.checking.asking.unknown import SMALLER
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.rules import Pace, RuleKind
@@ -123,7 +124,8 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
 
 def _variable_remedy(model: Model, pump: Pump) -> str:
     if not pump.size.keyword:
-        if all(slot.name != pump.slot for slot in number_slots(model)):  # its message also holds a collection
+        # It may grow in the other direction, too, or its message may also hold a collection.
+        if pump.slot in chosen_bounds(model) or all(slot.name != pump.slot for slot in number_slots(model)):
             return f"To bound the model, limit that number with within(...) in {pump.rule.method}"
         return "Only the explorer, in memory and without figures, checks a number that has no within(...)"
     rule = pump.rule

@@ -1,21 +1,19 @@
 """Cuts a step off if a number reaches the bound that Conclave has chosen for it, as a ``within`` at its end would."""
 
-from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model
 from conclave.semantics.compiler.context import Context
 from conclave.semantics.compiler.packing import queue_elements, slot_content
-from conclave.semantics.interpreter.number_slots import number_slots
+from conclave.semantics.interpreter.number_slots import number_slots, slots_with_bounds
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.transitions.expr import Sort
 
 
 def apply_chosen_bounds(model: Model, context: Context) -> None:
     terms = context.terms
-    bounds = chosen_bounds(model)
     fails = context.error()
-    for slot, encoding in number_slots(model).items():
+    for slot, bound in slots_with_bounds(model).items():
         cell = context.cells.places[slot.variable].rows[0][slot.leaf]
-        if slot.name not in bounds or not encoding.type.is_open or cell not in context.changes:
+        if cell not in context.changes:
             continue
 
         value = context.current(cell)
@@ -25,7 +23,7 @@ def apply_chosen_bounds(model: Model, context: Context) -> None:
         elif slot.field is not None:
             entries = [(slot_content(terms, value), terms.truth(value))]
 
-        bound = bounds[slot.name]
+        encoding = number_slots(model)[slot]
         limit = Limit(LimitKind.WITHIN, f"{slot.name} {'<' if bound > 0 else '>'} {bound}")
         end = terms.int(bound + encoding.offset)
         none = terms.int(encoding.type.least - 1 + encoding.offset)

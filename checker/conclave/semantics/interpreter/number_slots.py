@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from conclave.language.data.lifted_bounds import slot_name
+from conclave.language.data.lifted_bounds import chosen_bounds, slot_name
 from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.model import Model, State
 
@@ -71,6 +71,14 @@ def _leaves(name: str, typ: Type) -> list[tuple[str, Type]]:
     if isinstance(typ, OptionalType) and not typ.is_scalar:
         return [(name, typ), *_leaves(name, typ.element_type)]
     return [(name, typ)] * typ.width
+
+
+def slots_with_bounds(model: Model) -> dict[Slot, int]:
+    """Return the bounds that Conclave has chosen. A field of a message is taken for a copy of its namesake variable."""
+    bounds = chosen_bounds(model)
+    named = [slot for slot, encoding in number_slots(model).items() if slot.name in bounds and encoding.type.is_open]
+    stored = {slot.name for slot in named if slot.field is None}
+    return {slot: bounds[slot.name] for slot in named if slot.field is None or slot.name not in stored}
 
 
 def map_slots(model: Model, state: State, change: Callable[[Slot, int], int]) -> State:
