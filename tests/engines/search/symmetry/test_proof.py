@@ -113,5 +113,5 @@ def test_all_observables_of_an_instance_are_compared() -> None:
         "inspected_networks",
         "_variable_cells",
     }
-    asked = {"cells", "constants", "instances", "predicates", "start"}
+    asked = {"cells", "constants", "gaps", "instances", "predicates", "start"}
     assert {field.name for field in fields(TransitionSystem)} == asked | rest
