@@ -33,9 +33,8 @@ def audit_zones(search: ZoneSearch, model: Model, runs: int) -> None:
     starts = initial_locations(search.space).tolist()
     for _ in range(runs):
         walk = _Walk(search, model, random.choice(starts), random)
-        with suppress(
-            FullLink, NoConcreteRun, Undecided
-        ):  # the obsolete messages need more room, or hold a counter back
+        # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
+        with suppress(FullLink, NoConcreteRun, Undecided):
             for _ in range(_STEPS_PER_RUN):
                 walk.advance()
 

@@ -280,7 +280,7 @@ class Interpreter:
                 raise Disabled
             if not links.is_monotonic:  # a monotonic link keeps the message, which may arrive again
                 place = view.plain.index(message)
-                view.place().write(view.plain[:place] + view.plain[place + 1 :])
+                view.place().write(after_fault(view.plain, place, rule.action))
         elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
         may_be_suspended = rule.is_node_step and not self._ignores_pauses
