@@ -23,6 +23,7 @@ from conclave.semantics.native.kernels.kernel_language import Kernel, arrays
 INT = "int"
 WORD = "Word"
 BOOL = "bool"
+LANES = "Lanes"
 LITERAL = "literal"
 _STRUCT_ARRAY_PREFIX = "Structs["
 _OPERATORS: dict[type, str] = {
@@ -46,7 +47,7 @@ _CONSTANT_FOLDERS: dict[type, Callable[[int, int], int]] = {
 
 def _llvm(kind: str) -> str:
     """Return the LLVM type of a kernel type. Arrays and structs are ``i64`` addresses."""
-    return "i1" if kind == BOOL else "i64"
+    return {BOOL: "i1", LANES: kernel_machine.LANES_TYPE}.get(kind, "i64")
 
 
 class KernelError(Exception):

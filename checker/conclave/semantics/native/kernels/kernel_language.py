@@ -2,6 +2,7 @@
 
 - Scalars: ``int`` (signed 64-bit, also used for addresses), ``Word`` (unsigned 64-bit) and ``bool``. Parameters and
   results must be annotated. A local takes the type of its first value, and a literal that of the other operand.
+- ``Lanes``: a vector of 16 signed 32-bit integers, on which only intrinsics operate.
 - Arrays: ``Bytes``, ``Ints``, ``Halves``, ``Longs`` and ``Words``, passed by address, without bounds checks. Elements
   are ``int``, or ``Word`` for ``Words``.
 - Structs (see ``fields``) are passed by address. ``shard.states`` is an assignable field, ``address_of(shard.states)``
@@ -23,6 +24,8 @@ from typing import Any, ClassVar, TypeAlias, TypeVar
 
 Word: TypeAlias = int
 """An unsigned 64-bit integer."""
+Lanes: TypeAlias = tuple[int, ...]
+LANES = 16
 
 
 @dataclass(frozen=True)

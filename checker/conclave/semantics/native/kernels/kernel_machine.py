@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from conclave.semantics.native.kernels.kernel_language import Word
+from conclave.semantics.native.kernels.kernel_language import LANES, Lanes, Word
 
 Operation = TypeVar("Operation", bound=Callable[..., Any])
 
@@ -25,7 +25,13 @@ declare i64 @llvm.umin.i64(i64, i64)
 declare i64 @llvm.umax.i64(i64, i64)
 declare i64 @llvm.vector.reduce.add.v8i64(<8 x i64>)
 declare void @llvm.masked.store.v8i64.p0(<8 x i64>, ptr, i32, <8 x i1>)
+declare <16 x i32> @llvm.masked.load.v16i32.p0(ptr, i32, <16 x i1>, <16 x i32>)
+declare void @llvm.masked.store.v16i32.p0(<16 x i32>, ptr, i32, <16 x i1>)
+declare <16 x i32> @llvm.smin.v16i32(<16 x i32>, <16 x i32>)
+declare <16 x i32> @llvm.smax.v16i32(<16 x i32>, <16 x i32>)
+declare <16 x i32> @llvm.sadd.sat.v16i32(<16 x i32>, <16 x i32>)
 """
+LANES_TYPE = "<16 x i32>"
 
 _SPIN_HINTS = {"x86-64": ("llvm.x86.sse2.pause", ""), "aarch64": ("llvm.aarch64.hint", "i32 1")}
 """The spin-wait intrinsic and its argument, by architecture."""
@@ -190,6 +196,60 @@ def hash_eight(words: int, mask: Word, constants: int) -> Word:  # type: ignore[
 
     constants: the address of eight random XOR keys followed by eight random multipliers.
     """
+
+
+def _splat(name: str, value: str) -> str:
+    return (
+        f"{{r}}.t = trunc i64 {value} to i32\n{{r}}.o = insertelement <16 x i32> poison, i32 {{r}}.t, i32 0\n"
+        f"{name} = shufflevector <16 x i32> {{r}}.o, <16 x i32> poison, <16 x i32> zeroinitializer\n"
+    )
+
+
+_LANE_NUMBERS = ", ".join(f"i32 {lane}" for lane in range(LANES))
+_FIRST_LANES = _P + _splat("{r}.n", "{1}") + f"{{r}}.m = icmp slt <16 x i32> <{_LANE_NUMBERS}>, {{r}}.n\n"
+_INFINITY = "splat (i32 2147483647)"
+
+
+@_intrinsic(
+    _FIRST_LANES
+    + "{r} = call <16 x i32> @llvm.masked.load.v16i32.p0(ptr {r}.p, i32 4, <16 x i1> {r}.m, <16 x i32> zeroinitializer)"
+)
+def load_lanes(address: int, count: int) -> Lanes:  # type: ignore[empty-body]
+    """Load at most ``count`` numbers. The other lanes are 0."""
+
+
+@_intrinsic(_FIRST_LANES + "call void @llvm.masked.store.v16i32.p0(<16 x i32> {2}, ptr {r}.p, i32 4, <16 x i1> {r}.m)")
+def store_lanes(address: int, count: int, values: Lanes) -> None:
+    """Store at most ``count`` numbers."""
+
+
+@_intrinsic(_splat("{r}", "{0}"))
+def equal_lanes(value: int) -> Lanes:  # type: ignore[empty-body]
+    """Put a value into each lane."""
+
+
+@_intrinsic("{r} = call <16 x i32> @llvm.smin.v16i32(<16 x i32> {0}, <16 x i32> {1})")
+def min_lanes(a: Lanes, b: Lanes) -> Lanes:  # type: ignore[empty-body]
+    """Take the lower number in each lane."""
+
+
+@_intrinsic("{r} = call <16 x i32> @llvm.smax.v16i32(<16 x i32> {0}, <16 x i32> {1})")
+def max_lanes(a: Lanes, b: Lanes) -> Lanes:  # type: ignore[empty-body]
+    """Take the higher number in each lane."""
+
+
+@_intrinsic(
+    "{r}.s = call <16 x i32> @llvm.sadd.sat.v16i32(<16 x i32> {0}, <16 x i32> {1})\n"
+    f"{{r}}.i = icmp eq <16 x i32> {{0}}, {_INFINITY}\n"
+    "{r} = select <16 x i1> {r}.i, <16 x i32> {0}, <16 x i32> {r}.s"
+)
+def add_lanes(a: Lanes, b: Lanes) -> Lanes:  # type: ignore[empty-body]
+    """Add with saturation. In ``a``, the highest number stands for infinity."""
+
+
+@_intrinsic("{r}.c = icmp sgt <16 x i32> {0}, {1}\n{r}.m = bitcast <16 x i1> {r}.c to i16\n{r} = zext i16 {r}.m to i64")
+def higher_lanes(a: Lanes, b: Lanes) -> int:  # type: ignore[empty-body]
+    """Return the mask of the lanes in which ``a`` exceeds ``b``."""
 
 
 @_intrinsic("{r} = udiv i64 {0}, {1}")
