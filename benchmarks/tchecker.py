@@ -57,7 +57,7 @@ def raft(n: int, terms: int) -> Case:
 
 
 CASES = (
-    *(heartbeat(n) for n in (5, 6, 7)),
+    *(heartbeat(n) for n in (5, 6, 7, 8)),
     vrrp(3, latency=97),
     vrrp(3, latency=98, verdict="violated"),
     vrrp(7),

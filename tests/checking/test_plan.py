@@ -226,7 +226,17 @@ def test_the_option_prints_the_searches_beside_the_json(capsys):
     assert main(["run", "chang-roberts", "n=3", "--property", "uniqueness", "--plan", "--json"]) == 0
     printed = capsys.readouterr()
     states = json.loads(printed.out)["states"]
-    assert printed.err.splitlines()[-1].split()[:4] == ["as", "given", "explorer", str(states)]
+    assert ["as", "given", "explorer", str(states)] in [row.split()[:4] for row in printed.err.splitlines()]
+
+
+@pytest.mark.parametrize("resolution", [0, 50])
+def test_the_rows_of_the_plan_add_up(resolution, capsys):
+    arguments = f"run bully-timed n=3 period=1050 silence=3000 slow_links=0 resolution={resolution} --plan --threads 1"
+    assert main(arguments.split()) == 0
+    rows = re.findall(r"^(\S.*?)  .*?(\d+\.\d) s", capsys.readouterr().out.rpartition("\nquestion")[2], re.M)
+    *parts, (_, total) = rows
+    assert {"as given", "start-up", "compilation", "audit"} <= {name for name, _ in parts}
+    assert sum(float(seconds) for _, seconds in parts) == pytest.approx(float(total), abs=0.05 * len(rows))
 
 
 @pytest.mark.middle
@@ -234,7 +244,7 @@ def test_the_architecture_quotes_a_real_plan(capsys, monkeypatch):
     monkeypatch.chdir(Path(__file__).parents[2])
     command, table = re.search(r"\$ conclave (.*?)\n(.*?)```", Path("ARCHITECTURE.md").read_text(), re.S).groups()
     assert main([*command.split(), "--threads", "1"]) == 0
-    printed = re.sub(r"\d+\.\d s| time ", "", capsys.readouterr().out).split()
+    printed = re.sub(r"\d+\.\d s| time ", "", capsys.readouterr().out.partition("\nstart-up")[0]).split()
     quoted = table.replace("*", "").split()
     assert printed[-len(quoted) :] == quoted
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from conclave.base.cores import usable_cores
+from conclave.base.stopwatch import activity
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
@@ -96,9 +96,10 @@ def _near_ties(check: Check) -> Iterator[Evidence]:
         yield from near_ties(check)
 
 
+@activity("between searches")
 def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
-    background = Background(request.may_fork and (request.threads or usable_cores()) > 1)
+    background = Background.of(request)
     check = Check(request, engine, ask, background)
     weaker = WeakerQuestions(check, run_check)
     with background, reusing_systems(), watching_compiler(request.model) as compiled:

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
+from conclave.base.stopwatch import activity, recording_activities
 from conclave.checking.asking.log import recording
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
@@ -132,12 +133,15 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    with recording() as entries:
+    begun = time.perf_counter()
+    with recording() as entries, recording_activities() as activities:
         status = _check(args)
     if args.plan:
         from conclave.command.show_plan import plan_table
 
-        print(f"\n{plan_table(entries)}", file=sys.stderr if args.json else sys.stdout)
+        times = {name: lap.seconds for name, lap in activities.items()}
+        table = plan_table(entries, {"start-up": begun - args.started, **times}, time.perf_counter() - args.started)
+        print(f"\n{table}", file=sys.stderr if args.json else sys.stdout)
     return status
 
 
@@ -153,7 +157,7 @@ def _check(args: argparse.Namespace) -> int:
     memory = parse_memory(args.memory) if args.memory else default_memory()
 
     try:
-        with time_limit(deadline):
+        with time_limit(deadline), activity("loading"):
             model = find_model(args.model)
             grid = _grid(args, model)
             if grid is None:
@@ -170,7 +174,7 @@ def _check(args: argparse.Namespace) -> int:
     debugger = Replayer.of(bound).debugger() if args.debug else None
 
     # Loading the kernels may mean compiling them, which does not count against --seconds.
-    with deadline.paused():
+    with deadline.paused(), activity("loading"):
         load_kernels(quiet=args.json)
 
     with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram, choice=choice) as display:
@@ -229,6 +233,7 @@ def _grid(args: argparse.Namespace, model: type[Model]) -> "Grid | None":
     return Grid(args.model, args.parameters, ranges) if ranges else None
 
 
+@activity("counterexamples")
 def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
     from conclave.checking.shrinking.simplification import simplify_traces
@@ -291,6 +296,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
     return replace(result, notes=(*result.notes, hint))
 
 
+@activity("output and advice")
 def _print_with_advice(args: argparse.Namespace, request: Request, result: Run, printed: Collection[str]) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before the advice is tried."""
     if not args.json:

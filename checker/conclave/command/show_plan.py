@@ -1,6 +1,6 @@
-"""The table of ``conclave run --plan``: a row for each search and each batch of random runs of a check."""
+"""The table of ``conclave run --plan``: a row for each search and each batch of random runs, and the other time."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
 from conclave.checking.asking.log import Entry
@@ -33,8 +33,11 @@ _MARKS = (
 )
 
 
-def plan_table(entries: Sequence[Entry]) -> str:
+def plan_table(entries: Sequence[Entry], activities: Mapping[str, float], total: float) -> str:
+    searches = sum(entry.seconds for entry in entries if not entry.is_in_background)
+    times = {**activities, "the rest": max(0.0, total - searches - sum(activities.values())), "in all": total}
     rows = [_HEADINGS, *(_row(entry, entries[0]) for entry in entries)]
+    rows += ((name, "", "", f"{seconds:.1f} s", "", "", "") for name, seconds in times.items())
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     formats = [f"{alignment}{width}" for alignment, width in zip(_ALIGNMENTS, widths, strict=True)]
     lines = ["  ".join(map(format, row, formats)).rstrip() for row in rows]

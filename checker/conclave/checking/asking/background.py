@@ -15,8 +15,10 @@ from contextlib import suppress
 from contextvars import Context
 from dataclasses import replace
 from functools import partial
+from math import inf
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, OutOfTime, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
@@ -97,12 +99,12 @@ class Process:
                 for entry in entries:
                     record(replace(entry, question=self._entry.question, is_in_background=True))
 
-    def wait(self) -> None:
-        """Collect until the work ends. Raises like ``check_deadlines``."""
+    def wait(self, count: float = inf) -> None:
+        """Collect until there are so many values, or the work ends. Raises like ``check_deadlines``."""
         from conclave.base.worker import wait_for_message
 
         self.collect()
-        while not self.worker.is_finished:
+        while not self.worker.is_finished and len(self.values) < count:
             check_deadlines()
             wait_for_message([self.worker])
             self.collect()
@@ -122,6 +124,10 @@ class Background:
         self._processes: dict[Key, Process] = {}
         self._searches: dict[Key, Request] = {}
 
+    @classmethod
+    def of(cls, request: Request) -> Background:
+        return cls(request.may_fork and (request.threads or usable_cores()) > 1)
+
     def __enter__(self) -> Background:
         return self
 
@@ -133,9 +139,14 @@ class Background:
         def work() -> Iterator[object]:
             yield job.work()
 
-        is_new = self.is_available and job.key not in self._processes
-        if is_new and (process := self.fork(job.key, job.model, work)):
+        if job.key not in self._processes:
+            self.start_process(job.key, job.model, work)
+
+    def start_process(self, key: Key, model: Model, work: Callable[[], Iterator[object]]) -> Process | None:
+        process = self.fork(key, model, work) if self.is_available else None
+        if process is not None:
             process.resume()
+        return process
 
     def fork(self, key: Key, model: Model, work: Callable[[], Iterator[object]]) -> Process | None:
         """Return a paused process, in place of any with this key; None if none can start."""

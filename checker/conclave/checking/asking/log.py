@@ -1,12 +1,12 @@
 """The log of a check: an entry for each search and each sample, which ``conclave run --plan`` prints."""
 
-import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 
+from conclave.base.stopwatch import Lap, timing
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.language.data.sizes import size_overrides
@@ -77,19 +77,17 @@ def record(entry: Entry) -> None:
 
 @contextmanager
 def logged(engine: str, model: Model) -> Iterator[Entry]:
-    """Record the time of the block, which fills in the answer. A question within it has its own time."""
+    """Record the time of the block, which fills in the answer. A question or an activity within it has its own."""
     entry = new_entry(engine, model)
     record(entry)
-    log = _LOG.get([])
-    earlier = len(log)
-    started = time.perf_counter()
+    lap = Lap()
     token = _CURRENT.set(entry)
     try:
-        yield entry
+        with timing(lap):
+            yield entry
     finally:
         _CURRENT.reset(token)
-        within = sum(other.seconds for other in log[earlier:] if not other.is_in_background)
-        entry.seconds = time.perf_counter() - started - within
+        entry.seconds = lap.seconds
 
 
 def note_abandoned(reason: str) -> None:

@@ -50,6 +50,7 @@ _WITNESS_BOUNDS = (2, 8)
 _DOUBLINGS = 2
 _MIN_STATES = 300_000
 """A search that follows the first may have this many, or four times as many as that."""
+_LONGEST_COUNT = 256
 _REAL_BITS = (16, 12, 10)
 _INEXACT = Stop(Cause.UNBOUNDED, "no violation with saturated gaps, but these may add runs", Safeguard.INEXACT_GAPS)
 
@@ -149,15 +150,24 @@ class _Saturation:
             model = resized(request.model, {INT_SIZE: room, SATURATED: limit})
             if room > max(WIDE_INT, sizes.get(INT_SIZE, 0)):  # the analysis must be as wide
                 return self._search_with_room(replace(request, model=model))
-            gaps = Gaps(_with_real_numbers(model), numbers.classes, limit)
+            gaps = Gaps(_with_real_numbers(model, room), numbers.classes, limit)
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
                 return _search(replace(request, model=model, gaps=gaps), numbers)
             may_fit = room < WIDE_INT and (gaps.lacks_room or may_be_other_number)
             if gaps.has_too_many_choices or not (may_fit or room <= numbers.ceiling):
                 break
             may_be_other_number &= bool(gaps.lacks_room)
-            room *= 4
+            room = _next_room(model, room, 0 if gaps.lacks_room else numbers.ceiling)
         raise CannotSaturate
+
+
+def _next_room(model: Model, room: int, ceiling: int) -> int:
+    """Another number that exceeds this much is a duration. Each step up to its ceiling would cost a search."""
+    if room >= _LONGEST_COUNT and ceiling > 4 * room:
+        with suppress(CannotSaturate):  # a message has only so many bits
+            _with_real_numbers(model, 1 << ceiling.bit_length())
+            return 1 << ceiling.bit_length()
+    return 4 * room
 
 
 def _untested(bounded: Run, names: Collection[str]) -> list[str]:
@@ -172,10 +182,10 @@ def _about(request: Request, model: Model, names: Collection[str]) -> Request:
     return replace(request, model=model, properties=tuple(names), on_partial_result=None, on_verdict=None)
 
 
-def _with_real_numbers(model: Model) -> Model:
+def _with_real_numbers(model: Model, room: int) -> Model:
     for bits in _REAL_BITS:
         with suppress(ModelMistake):  # a message has only so many bits
-            size = max(1 << bits, 2 * size_overrides(model)[INT_SIZE])
+            size = max(1 << bits, 2 * room)
             return resized(model, {INT_SIZE: size, LIFTED: size})
     raise CannotSaturate
 

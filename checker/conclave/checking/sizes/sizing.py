@@ -18,7 +18,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
-from conclave.checking.questions import has_default_stall
+from conclave.checking.questions import has_default_stall, uses_zones
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.language.data.domains import Domain, is_unbounded
@@ -78,6 +78,8 @@ _FIRST_SLOTS = 80
 """The explorer starts with shorter links if they would hold more messages than this in all. With many nodes, each
 further slot multiplies the states that it finds until a link that grows forever is full.
 """
+_ROOM_FOR_FAULTS = 2
+"""The elections that a stall causes add to its backlog. In seven models, links needed up to twice as much."""
 _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 _LINK_BITS = 63
@@ -250,10 +252,13 @@ class _SizeSearch:
             if _unsized_links(model):
                 backlog = backlog_of_stalls(model)
 
+        # Spare room costs zones next to nothing, since their matrices are far larger than their states.
+        has_zones = uses_zones(self._request)
         capacities = _guess_capacities(model)
         for size, value in open_sizes(model).items():
-            if size.name in _unsized_links(model) and backlog.get(size.name, 0) > capacities.get(size.name, value):
-                capacities[size.name] = _round_up(model, size, backlog[size.name])
+            needed = backlog.get(size.name, 0) * (_ROOM_FOR_FAULTS if has_zones else 1)
+            if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
+                capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
         return resized(model, capacities) if capacities else model
 
     def _enlarge_until_enough(self, result: Run) -> Run:
@@ -269,7 +274,8 @@ class _SizeSearch:
             with interruptible(self._request.deadline):
                 is_int = may_saturate and overflow.size.name == INT_SIZE
                 is_growing = is_int and self._seems_to_grow(trace, overflow)
-                growth = PumpingResult() if is_growing else find_pump(trace, overflow)
+                may_pump = not is_growing and not self._is_first_backlog(trace, overflow)
+                growth = find_pump(trace, overflow) if may_pump else PumpingResult()
             pump = growth.pump
             if is_growing or (may_saturate and pump is not None and pump.size.name == INT_SIZE):
                 saturated = self._saturated(resized(result.model, {SATURATED: first_gap(result.model)}))
@@ -307,6 +313,12 @@ class _SizeSearch:
         if failed is not None:
             return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
         return self._with_violations(result)
+
+    def _is_first_backlog(self, trace: Trace, overflow: Overflow) -> bool:
+        """A stall ends, and so does its backlog. Showing that takes seconds, so it waits for a second overflow."""
+        timing = timing_of(trace.model)
+        is_first = overflow.size.name in timing.links and overflow.size not in self._minimum
+        return is_first and any(timing.stalled_by(entry.rule) for entry in trace)
 
     def _seems_to_grow(self, trace: Trace, overflow: Overflow) -> bool:
         """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""

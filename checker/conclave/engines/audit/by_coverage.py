@@ -7,6 +7,7 @@ from math import gcd
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.stopwatch import AUDIT, activity
 from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
 from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
@@ -28,6 +29,7 @@ Words = NDArray[np.uint64]
 _GOLDEN_SECTION = 0.618
 
 
+@activity(AUDIT)
 def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
 
@@ -71,6 +73,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     return unreached_lines(exploration.system, {node for branches in taken for node, _ in branches})
 
 
+@activity(AUDIT)
 def audit_atoms(exploration: Exploration) -> None:
     """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
     if Traits.of(exploration.model).has_compiled_steps:

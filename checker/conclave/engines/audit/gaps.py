@@ -4,6 +4,7 @@ from random import Random
 
 import numpy as np
 
+from conclave.base.stopwatch import AUDIT, activity
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
@@ -18,6 +19,7 @@ _STEPS_PER_RUN = 40
 _FAULT_CHANCE = 0.1
 
 
+@activity(AUDIT)
 def audit_gaps(native: NativeSystem, gaps: Gaps) -> None:
     """Raise ``AuditError`` unless the same step from the saturated state can give the saturated result."""
     model = gaps.real

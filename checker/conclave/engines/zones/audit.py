@@ -1,11 +1,15 @@
 """Takes random runs of the model's own Python, with random delays, and finds each of their moments in a stored zone."""
 
+from collections.abc import Iterable
 from contextlib import suppress
+from itertools import chain
 from random import Random
+from typing import NamedTuple
 
 import numpy as np
 
 from conclave.engines.audit.discrepancy import AuditError
+from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
@@ -20,6 +24,7 @@ from conclave.language.model import Model
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.native.successors import Words
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.transitions.evaluate_expr import evaluate
 
@@ -27,16 +32,35 @@ _STEPS_PER_RUN = 50
 _FAULT_CHANCE = 0.1
 
 
-def audit_zones(search: ZoneSearch, model: Model, runs: int) -> None:
-    """Raise ``AuditError`` if a run leaves the zones, or a predicate has another value in it."""
-    random = Random(0)
-    starts = initial_locations(search.space).tolist()
-    for _ in range(runs):
-        walk = _Walk(search, model, random.choice(starts), random)
-        # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
-        with suppress(FullLink, NoConcreteRun, Undecided):
-            for _ in range(_STEPS_PER_RUN):
-                walk.advance()
+class Visit(NamedTuple):
+    """A moment of a run. It names its location by the packed state, so that it may come from another process."""
+
+    state: Words
+    valuation: Int64Array
+
+
+def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
+    """Return the moments of a run, which does not depend on how far the search is.
+
+    Raise ``AuditError`` if the automaton cannot follow it, or a predicate has another value in it.
+    """
+    random = Random(seed)
+    walk = _Walk(search, model, random.choice(initial_locations(search.space).tolist()), random)
+    # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
+    with suppress(FullLink, NoConcreteRun, Undecided):
+        for _ in range(_STEPS_PER_RUN):
+            walk.advance()
+    return walk.visits
+
+
+def audit_zones(search: ZoneSearch, walks: Iterable[list[Visit]]) -> None:
+    """Raise ``AuditError`` if a run leaves the zones of a finished search."""
+    space = search.space
+    for state, valuation in chain.from_iterable(walks):
+        location = space.kernels.location_of(space.fields, state)
+        if not space.kernels.find_cover(search.fields, location, matrix_of(valuation)):
+            values = space.system.decode(space.native.layout.unpack(state))
+            raise AuditError(f"the model's Python reaches {values} with the clocks {valuation}, but its zones do not")
 
 
 class _Walk:
@@ -51,6 +75,7 @@ class _Walk:
         self._location = search.space.record(Location, start)
         self._valuation = first_valuation(search.space, start)
         self._is_renamed = False
+        self.visits: list[Visit] = []
 
     def advance(self) -> None:
         run = self._run
@@ -99,6 +124,7 @@ class _Walk:
         self._require(False, f"{step} is enabled")
 
     def _labels(self) -> list[int]:
+        self._require(self._space.kernels.find_labels(self._space.fields, self._location) != 0, "no step fails")
         return [*map(int, self._space.array(self._location.labels, self._location.fanout, np.int32))]
 
     def _follow(self, successor: int, label: int) -> bool:
@@ -119,10 +145,10 @@ class _Walk:
         space = self._space
         system = space.system
         run = self._run
-        cover = space.kernels.find_cover(self._search.fields, self._location, matrix_of(self._valuation))
-        self._require(cover != 0, "the clocks have these values")
+        state = space.array(self._location.state, space.native.words, np.uint64)
+        self.visits.append(Visit(state, self._valuation.copy()))
 
-        stored = space.native.layout.unpack(space.array(self._location.state, space.native.words, np.uint64))
+        stored = space.native.layout.unpack(state)
         cells = run.cells
         if not self._is_renamed and not system.ignored:
             own = (cell for cell in system.cells if cell.variable not in space.automaton.timing.variables)

@@ -152,29 +152,36 @@ class Automaton:
             *(terms.not_(timer.is_due) for timer in clocks.timers.values()),
         )
 
-        def not_due(slot: Slot, condition: Expr) -> Bound:
-            latest = terms.sub(slot.longest, terms.int(1))
-            return Bound(slot, terms.ite(terms.and_(condition, slot.binds), latest, terms.int(UNBOUNDED)), True)
-
         # With stalls to spare, the condition is no conjunction. Leaving it out adds stalls in which no time passes.
         is_last = terms.eq(clocks.stalls_left, terms.int(1))
         if len(due) < len(clocks.links):
             is_last = terms.and_(is_last, own.binds)
         bounds = (
             Bound(own, terms.ite(is_ripe, terms.int(0), own.longest)),
-            *(not_due(timer, terms.true) for timer in clocks.timers.values()),
-            *(not_due(slot, is_last) for other, slot in clocks.links.items() if other.ends != link.ends),
+            *(self._not_due(timer) for timer in clocks.timers.values()),
+            *(self._not_due(slot, is_last) for other, slot in clocks.links.items() if other.ends != link.ends),
         )
         marks = {link.ripe: terms.ite(is_ripe, clocks.cells[link.ripe], terms.int(1))}
         return self._move(Kind.STEP, move.block, guard, {**move.instance.own_updates, **marks}, *bounds)
 
+    def _not_due(self, slot: Slot, *conditions: Expr) -> Bound:
+        terms = self._terms
+        latest = terms.sub(slot.longest, terms.int(1))
+        return Bound(slot, terms.ite(terms.and_(*conditions, slot.binds), latest, terms.int(UNBOUNDED)), True)
+
     def _passing_time(self) -> Iterator[Move]:
-        """A clock may ripen before its deadline, if no guard asks for more. That only makes it due sooner."""
+        """A clock may ripen before its deadline, if no guard asks for more. That only makes it due sooner.
+
+        A run needs a ripening only in order to let time pass. So a message on a stalled link waits for that, or k young
+        ones would give k + 1 copies of all that happens meanwhile.
+        """
         terms = self._terms
         tick = LabelBlock(0, 1, next(k for k, rule in enumerate(self.control.rules) if is_tick(rule)), ())
         slots = self.clocks.with_deadlines
         for slot in slots:
             may_ripen = terms.and_(terms.truth(slot.count), terms.not_(slot.binds))
-            earliest = slot.longest if slot in self._ended_by_step else slot.shortest
-            yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, Bound(slot, earliest))
+            bounds = [Bound(slot, slot.longest if slot in self._ended_by_step else slot.shortest)]
+            if slot in self.clocks.links.values():
+                bounds += (self._not_due(other) for other in slots if other is not slot)
+            yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, *bounds)
         yield self._move(Kind.IDLING, tick, terms.and_(*(terms.not_(terms.truth(slot.count)) for slot in slots)), {})

@@ -152,13 +152,13 @@ class Clocks:
         self.settled |= dict.fromkeys(counted, terms.length(self.cells[link.queue]))
         ripe = self.cells[link.ripe]
         count = terms.sub(self.cells[link.old], ripe) if latency else terms.int(0)
-        are_flowing = (self._has_mark(other.stall, 0) for other in links if other.ends == link.ends)
-        binds = terms.and_(self._receivable.get(link.queue, terms.false), *are_flowing)
+        is_flowing = terms.and_(*(self._has_mark(other.stall, 0) for other in links if other.ends == link.ends))
+        binds = terms.and_(self._receivable.get(link.queue, terms.false), is_flowing)
         return Slot(
             cell=link.old,
             count=count,
             kept=count,
-            shortest=self._while_links_can_stall(latency),
+            shortest=terms.ite(is_flowing, self._while_links_can_stall(latency), terms.int(latency)),
             longest=terms.int(latency),
             binds=binds,
             is_due=terms.and_(binds, terms.truth(ripe)),

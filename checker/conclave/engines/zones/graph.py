@@ -12,7 +12,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import InternalError
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.search.memory.allocation import reserve
@@ -39,8 +38,7 @@ class ZoneGraph:
         for k in range(0, self.zones.size, BATCH):
             check_deadlines()
             batch = self.zones[k : k + BATCH]
-            if not space.kernels.link_zones(search.fields, batch, batch.size, offsets[k:], *columns):
-                raise InternalError("no stored zone covers the successor of another")
+            space.kernels.link_zones(search.fields, batch, batch.size, offsets[k:], *columns)
 
         targets, labels, edges = (column[: offsets[-1]] for column in columns)
         self.graph = Graph.from_arrays(offsets, targets, labels, [])

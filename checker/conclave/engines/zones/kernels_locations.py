@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from conclave.engines.search.memory.kernels_query import copy_words
 from conclave.engines.search.symmetry.kernels_symmetry import compare
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, constrain
+from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, close_matrix, constrain
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, Word, Words, export, inline, kernel
 from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, folded_multiply, load
@@ -29,6 +29,7 @@ class Space(Struct):
     check: int
     describe: int
     settle: int
+    find_keys: int
 
     words: int
     slots: int
@@ -43,6 +44,8 @@ class Space(Struct):
     parent: Longs  # by renaming: it is this earlier one, followed by a generator
     generator: Longs
     old_slots: Longs  # by renaming and slot
+    nodes: int
+    old_nodes: Longs  # by renaming and node
 
     free: int  # all records come from one block of memory
     limit: int
@@ -57,7 +60,9 @@ class Space(Struct):
     successors: int
     labels: Ints
     kept: Longs
-    images: int
+    images: int  # by renaming: a state
+    has_image: Bytes  # by renaming
+    keys: Longs  # by node
     matrices: int  # scratch space
 
 
@@ -96,15 +101,44 @@ def description_of(space: Space, location: Location) -> Longs:
 
 
 @kernel
-def write_images(space: Space, images: int) -> int:
-    """Follow the state at ``images`` by its renamed copies. Return the number of the least, its representative."""
-    width = 8 * space.words
-    least = 0
+def image_by(space: Space, renaming: int) -> int:
+    """Return a renamed copy of the state that ``least_renaming`` has had last."""
+    image = space.images + 8 * space.words * renaming
+    if renaming != 0 and space.has_image[renaming] == 0:
+        copy_words(image_by(space, space.parent[renaming]), image, space.words)
+        call_check(space.generator[renaming], image, image)
+        space.has_image[renaming] = 1
+    return image
+
+
+@inline
+def compare_keys(space: Space, one: int, other: int) -> int:
+    for node in range(space.nodes):
+        key = space.keys[space.old_nodes[one * space.nodes + node]]
+        other_key = space.keys[space.old_nodes[other * space.nodes + node]]
+        if key != other_key:
+            return -1 if key < other_key else 1
+    return 0
+
+
+@kernel
+def least_renaming(space: Space) -> int:
+    """Return the renaming that turns the first of ``images`` into its representative.
+
+    That is the least copy among those whose nodes have the least keys. A node keeps its key, so few copies are made.
+    """
+    if space.renamings == 1:
+        return 0
+    call_check(space.find_keys, space.images, int(space.keys))
+    sorting = 0
     for k in range(1, space.renamings):
-        image = images + width * k
-        copy_words(images + width * space.parent[k], image, space.words)
-        call_check(space.generator[k], image, image)
-        if compare(image, images + width * least, space.words) < 0:
+        space.has_image[k] = 0
+        if compare_keys(space, k, sorting) < 0:
+            sorting = k
+    least = sorting
+    for k in range(sorting + 1, space.renamings):
+        is_sorted = compare_keys(space, k, sorting) == 0
+        if is_sorted and compare(image_by(space, k), image_by(space, least), space.words) < 0:
             least = k
     return least
 
@@ -129,7 +163,7 @@ def location_of(space: Space, state: int) -> int:
     location.number = space.count
     space.locations[space.count] = int(location)
     space.count += 1
-    location.violated = call_check(space.check, state, 0)
+    location.violated = call_check(space.check, location.state, 0)
     location.fanout = -1
     add_clocks(space, location)
     add_stabilizer(space, location)
@@ -162,14 +196,12 @@ def add_clocks(space: Space, location: Location) -> None:
 
 @kernel
 def add_stabilizer(space: Space, location: Location) -> None:
-    width = 8 * space.words
-    images = space.images + width * space.renamings
-    copy_words(location.state, images, space.words)
-    write_images(space, images)
+    copy_words(location.state, space.images, space.words)
+    least_renaming(space)
     first = location.first
     location.renamed = space.free
     for k in range(1, space.renamings):
-        if compare(images + width * k, images, space.words) == 0:
+        if compare_keys(space, k, 0) == 0 and compare(image_by(space, k), location.state, space.words) == 0:
             origins = Bytes(location.renamed + location.symmetries * location.clocks)
             location.symmetries += 1
             for slot in range(space.slots):
@@ -184,19 +216,19 @@ def write_successors(space: Space, location: Location) -> int:
     return call_step(space.step, location.state, space.successors, int(space.labels), 0, space.kinds)
 
 
-@kernel
-def find_labels(space: Space, location: Location) -> bool:
-    """Return False if a step that waits for no timer is a model error."""
+@export
+def find_labels(space: Space, location: Location) -> int:
+    """Return 0 if a step that waits for no timer is a model error."""
     if location.fanout < 0:
         location.fanout = write_successors(space, location)
         if location.fanout < 0:
-            return False
+            return 0
         location.labels = Ints(allocate(space, 4 * location.fanout))
         location.edges = Longs(allocate(space, 16 * location.fanout))
         for k in range(location.fanout):
             location.labels[k] = space.labels[k]
             location.enabled |= space.group[space.labels[k]]
-    return True
+    return 1
 
 
 @export
@@ -224,19 +256,18 @@ def edge_of(space: Space, source: Location, successor: int, is_symmetric: int) -
     if source.edges[place] == 0:
         if space.expanded != int(source):
             write_successors(space, source)
-        width = 8 * space.words
-        copy_words(space.successors + width * successor, space.images, space.words)
+        copy_words(space.successors + 8 * space.words * successor, space.images, space.words)
         call_check(space.settle, space.images, int(space.kept))
-        least = write_images(space, space.images)
+        least = least_renaming(space)
 
         edge = Edge(allocate(space, Edge.bytes))
         edge.source = source
         edge.label = source.labels[successor]
         edge.renaming = least * is_symmetric
-        edge.target = Location(location_of(space, space.images + width * edge.renaming))
+        edge.target = Location(location_of(space, image_by(space, edge.renaming)))
         edge.orbit = edge.target.number
         if edge.renaming != least:
-            edge.orbit = Location(location_of(space, space.images + width * least)).number
+            edge.orbit = Location(location_of(space, image_by(space, least))).number
         add_origins(space, edge)
         source.edges[place] = int(edge)
     return source.edges[place]
@@ -280,9 +311,10 @@ def step_back(space: Space, edge: Edge, later: Ints, matrix: Ints, begins_outage
     outage = begins_outage * (target.first[1] - 1)
     # A delay changes no difference, so it can meet the lower bounds if the other bounds hold.
     for i in range(1 - target.is_urgent, size):
+        row = edge.origins[i] * int(i != outage) * edge.source.clocks
         for j in range(size):
-            old_i = edge.origins[i] * int(i != outage)
-            old_j = edge.origins[j] * int(j != outage)
-            if not constrain(matrix, edge.source.clocks, old_i, old_j, later[i * size + j]):
-                return 0
+            place = row + edge.origins[j] * int(j != outage)
+            matrix[place] = min(matrix[place], later[i * size + j])
+    if not close_matrix(matrix, edge.source.clocks):
+        return 0
     return apply_guard(space, edge.source, edge.label, matrix)

@@ -2,6 +2,8 @@
 
 A zone is stored unless another one of its location covers it. It absorbs those with which its union is convex. The
 search goes breadth first, but a zone takes the level of any that it covers, so that it overtakes their successors.
+
+Each zone notes which zones have covered its successors, and a covered zone notes its heir. The graph follows from that.
 """
 
 from __future__ import annotations
@@ -26,14 +28,31 @@ from conclave.engines.zones.kernels_matrix import (
     gather_clocks,
     intersect,
     is_simulated,
+    is_within,
     let_time_pass,
+    summary_of,
 )
 from conclave.semantics.native.kernels.fields import Struct
-from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
+from conclave.semantics.native.kernels.kernel_language import (
+    LANES,
+    Bytes,
+    Halves,
+    Ints,
+    Lanes,
+    Longs,
+    export,
+    inline,
+    kernel,
+)
+from conclave.semantics.native.kernels.kernel_machine import higher_lanes, load_lanes, store_lanes
 
 LEVELS = 1 << 16
 MAX_WORK_BACKWARD = 100_000_000
 """About a second. Timers that drift apart give each location ever more ways out."""
+RECENT_ZONES = 32
+NEAR_COLUMNS = 3
+"""A zone tries to absorb the most recent ones of its location, and those whose summaries differ in so few lanes. In
+the README's heartbeat model with eight nodes, trying all saves 4 % of the zones, and takes four times as many tests."""
 
 # What a search does with a label.
 SKIP = 0
@@ -50,8 +69,15 @@ class Zone(Struct):
     older: int  # the previous zone of its location
     next_waiting: int
     level: int  # -1 once it is covered
-    number: int  # in the graph
-    next_stored: int  # the previous zone of its location that is not covered
+    number: int  # in the graph; for a covered zone, the address of the zone that covers it
+    covers: Longs  # by successor: the zone that has covered it, as from ``find_cover``; 0 if it is not taken
+
+
+class Shelf(Struct):
+    """The zones of a location that are not covered. Their summaries follow it in memory, and then their addresses."""
+
+    count: int
+    room: int
 
 
 class ZoneSet(Struct):
@@ -64,6 +90,7 @@ class ZoneSet(Struct):
     outage_limit: int  # where the clock of an outage stops
 
     newest: Longs  # by location
+    shelves: Longs
     first_waiting: Longs  # by level
     last_waiting: Longs
     level: int
@@ -90,46 +117,97 @@ def limit_outage(zones: ZoneSet, location: Location) -> None:
         location.shortest[1] = zones.outage_limit
 
 
+@inline
+def summary_at(shelf: Shelf, place: int) -> int:
+    return int(shelf) + Shelf.bytes + 4 * LANES * place
+
+
+@inline
+def zones_on(shelf: Shelf) -> Longs:
+    return Longs(summary_at(shelf, shelf.room))
+
+
+@inline
+def append_zone(shelf: Shelf, zone: int, summary: Lanes) -> None:
+    store_lanes(summary_at(shelf, shelf.count), LANES, summary)
+    zones_on(shelf)[shelf.count] = zone
+    shelf.count += 1
+
+
+@kernel
+def shelf_with_room(zones: ZoneSet, location: Location) -> Shelf:
+    old = Shelf(zones.shelves[location.number])
+    room = 1
+    if int(old) != 0:
+        if old.count < old.room:
+            return old
+        room = 2 * old.room
+    shelf = Shelf(allocate(zones.space, Shelf.bytes + (4 * LANES + 8) * room))
+    shelf.room = room
+    for place in range(room >> 1):
+        append_zone(shelf, zones_on(old)[place], load_lanes(summary_at(old, place), LANES))
+    zones.shelves[location.number] = int(shelf)
+    return shelf
+
+
 @export
 def find_cover(zones: ZoneSet, location: Location, matrix: Ints) -> int:
     """Return a zone that covers the matrix, or 0. It is negated if it covers a renamed copy."""
     limit_outage(zones, location)
+    shelf = Shelf(zones.shelves[location.number])
+    if int(shelf) == 0:
+        return 0
     size = location.clocks
     renamed = matrix
     for k in range(1 + location.symmetries * zones.is_symmetric):
-        zone = zones.newest[location.number]
         if k > 0:
             renamed = scratch_matrix(zones.space, 2)
             gather_clocks(matrix, size, Bytes(location.renamed + (k - 1) * size), renamed, size)
-        while zone != 0:
-            zones.work += 1
+        summary = summary_of(renamed, location)
+        zones.work += shelf.count
+        place = shelf.count
+        while place > 0:
+            place -= 1
+            if higher_lanes(summary, load_lanes(summary_at(shelf, place), LANES)) != 0:
+                continue
+            zone = zones_on(shelf)[place]
             is_covered = is_simulated(renamed, matrix_of(zone), location)
             if is_covered and (zones.is_exact == 0 or is_simulated(matrix_of(zone), renamed, location)):
                 return zone if k == 0 else -zone
-            zone = Zone(zone).next_stored
     return 0
 
 
+@inline
+def is_near(summary: Lanes, other: Lanes) -> bool:
+    differing = higher_lanes(summary, other) | higher_lanes(other, summary)
+    for _ in range(NEAR_COLUMNS):
+        differing &= differing - 1
+    return differing == 0
+
+
 @kernel
-def take_over(zones: ZoneSet, new: Zone) -> bool:
+def take_over(zones: ZoneSet, shelf: Shelf, new: Zone) -> bool:
     """Remove the zones that a new one covers or can absorb. Return whether it has grown."""
     location = new.location
     matrix = matrix_of(int(new))
-    hull = scratch_matrix(zones.space, 2)
-    part = scratch_matrix(zones.space, 3)
+    summary = summary_of(matrix, location)
     has_grown = False
-    previous = new
-    while previous.next_stored != 0:
-        zones.work += 1
-        old = Zone(previous.next_stored)
-        if not is_simulated(matrix_of(int(old)), matrix, location):
-            if not absorb_zone(matrix, matrix_of(int(old)), location, hull, part):
-                previous = old
+    count = shelf.count
+    zones.work += count
+    shelf.count = 0
+    for place in range(count):
+        old = Zone(zones_on(shelf)[place])
+        other = load_lanes(summary_at(shelf, place), LANES)
+        if higher_lanes(other, summary) != 0 or not is_simulated(matrix_of(int(old)), matrix, location):
+            is_candidate = count - place <= RECENT_ZONES or is_near(summary, other)
+            if not is_candidate or not absorb_zone(matrix, matrix_of(int(old)), location):
+                append_zone(shelf, int(old), other)
                 continue
             has_grown = True
+            summary = summary_of(matrix, location)
         new.level = min(new.level, old.level)
         old.level = -1
-        previous.next_stored = old.next_stored
+        old.number = int(new)
         zones.stored -= 1
     return has_grown
 
@@ -140,7 +218,6 @@ def new_zone(zones: ZoneSet, location: Location, matrix: Ints) -> int:
     copy_matrix(matrix, matrix_of(int(zone)), location.clocks)
     zone.location = location
     zone.older = zones.newest[location.number]
-    zone.next_stored = zone.older
     zones.newest[location.number] = int(zone)
     zones.stored += 1
     return int(zone)
@@ -148,19 +225,21 @@ def new_zone(zones: ZoneSet, location: Location, matrix: Ints) -> int:
 
 @export
 def add_zone(zones: ZoneSet, location: Location, matrix: Ints, edge: int, level: int) -> int:
-    """Add the valuations of a matrix, and those after a delay."""
+    """Add the valuations of a matrix, and those after a delay. Return their cover, like ``find_cover``."""
     limit_outage(zones, location)
     let_time_pass(matrix, location)
-    if find_cover(zones, location, matrix) != 0:
-        return 0
+    cover = find_cover(zones, location, matrix)
+    if cover != 0:
+        return cover
 
     size = location.clocks
     zone = Zone(new_zone(zones, location, matrix))
     zone.edge = edge
     zone.level = min(level, LEVELS - 1)
-    may_grow = zones.is_exact == 0
+    may_grow = zones.is_exact == 0 and zone.older != 0
     while may_grow:
-        may_grow = take_over(zones, zone)
+        may_grow = take_over(zones, Shelf(zones.shelves[location.number]), zone)
+    append_zone(shelf_with_room(zones, location), int(zone), summary_of(matrix_of(int(zone)), location))
 
     if zones.first_waiting[zone.level] == 0:
         zones.first_waiting[zone.level] = int(zone)
@@ -173,7 +252,7 @@ def add_zone(zones: ZoneSet, location: Location, matrix: Ints, edge: int, level:
     if location.first[1] > 1 and matrix[size] > zones.longest_outage:
         zones.longest_outage = matrix[size]
         zones.worst = int(location)
-    return 1
+    return int(zone)
 
 
 @kernel
@@ -199,9 +278,11 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
     level = zone.level
     zones.failed = int(location)
     zones.failed_label = -1
-    if not find_labels(space, location):
+    if find_labels(space, location) == 0:
         space.obstacle = FAILED
+        return
 
+    zone.covers = Longs(allocate(space, 8 * location.fanout))
     for k in range(location.fanout):
         label = location.labels[k]
         action = zones.action[label]
@@ -209,11 +290,14 @@ def expand_zone(zones: ZoneSet, zone: Zone) -> None:
         if action == FAIL and may_take(zones, zone, label):
             space.obstacle = FAILED
             zones.failed_label = label
+        if action == NOTE and may_take(zones, zone, label):
+            zone.covers[k] = int(zone)
         if action == FOLLOW and may_take(zones, zone, label):
             edge = Edge(edge_of(space, location, k, zones.is_symmetric))
             if zones.is_excluded[edge.orbit] == 0 and space.obstacle == 0:
                 zones.transitions += 1
-                add_zone(zones, edge.target, matrix_after(space, edge), int(edge), level + zones.cost[label])
+                matrix = matrix_after(space, edge)
+                zone.covers[k] = add_zone(zones, edge.target, matrix, int(edge), level + zones.cost[label])
 
 
 @export
@@ -254,13 +338,15 @@ def number_zones(zones: ZoneSet, stored: Longs) -> int:
     count = 0
     fanout = 0
     for location in range(zones.space.count):
-        zone = Zone(zones.newest[location])
-        while int(zone) != 0:
+        shelf = Shelf(zones.shelves[location])
+        if int(shelf) == 0:
+            continue
+        for place in range(shelf.count):
+            zone = Zone(zones_on(shelf)[shelf.count - 1 - place])
             zone.number = count
             stored[count] = int(zone)
             count += 1
             fanout += zone.location.fanout
-            zone = Zone(zone.next_stored)
     return fanout
 
 
@@ -268,33 +354,25 @@ def number_zones(zones: ZoneSet, stored: Longs) -> int:
 def link_zones(
     zones: ZoneSet, stored: Longs, count: int, offsets: Longs, targets: Halves, labels: Halves, edges: Longs
 ) -> int:
-    """Append the transitions of some zones. An edge is negated if its cover renames. Return 0 if one has no cover."""
+    """Append the transitions of some zones. An edge is negated if its cover renames."""
     end = offsets[0]
     for number in range(count):
         zone = Zone(stored[number])
         location = zone.location
         for k in range(location.fanout):
-            label = location.labels[k]
-            if zones.action[label] == SKIP or not may_take(zones, zone, label):
+            cover = zone.covers[k]
+            if cover == 0:
                 continue
-            cover = int(zone)
-            if zones.action[label] == FOLLOW:
-                edge = Edge(edge_of(zones.space, location, k, zones.is_symmetric))
-                if zones.is_excluded[edge.orbit] != 0:
-                    continue
-                matrix = matrix_after(zones.space, edge)
-                limit_outage(zones, edge.target)
-                let_time_pass(matrix, edge.target)
-                cover = find_cover(zones, edge.target, matrix)
-                if cover == 0:
-                    return 0
-                address = int(edge)
-                edges[end] = address if cover > 0 else -address
-            targets[end] = Zone(max(cover, -cover)).number
-            labels[end] = label
+            target = Zone(max(cover, -cover))
+            while target.level < 0:
+                target = Zone(target.number)
+            targets[end] = target.number
+            labels[end] = location.labels[k]
+            edge = location.edges[2 * k + zones.is_symmetric]
+            edges[end] = edge if cover > 0 else -edge
             end += 1
         offsets[number + 1] = end
-    return 1
+    return end
 
 
 @export
@@ -314,14 +392,9 @@ def first_zone_in(zones: ZoneSet, location: Location, wanted: Ints) -> int:
 @kernel
 def is_in_one(zones: ZoneSet, location: Location, matrix: Ints) -> bool:
     zone = zones.newest[location.number]
-    k = 0
-    while zone != 0 and k < location.clocks * location.clocks:
-        if matrix[k] > matrix_of(zone)[k]:
-            zone = Zone(zone).older
-            zones.work += k + 1
-            k = 0
-        else:
-            k += 1
+    while zone != 0 and not is_within(matrix, matrix_of(zone), location.clocks):
+        zones.work += location.clocks
+        zone = Zone(zone).older
     return zone != 0
 
 
@@ -347,6 +420,17 @@ def is_in_union(zones: ZoneSet, location: Location, matrix: Ints, stack: Ints) -
 
 
 @kernel
+def replace_smaller(zones: ZoneSet, location: Location, matrix: Ints) -> None:
+    previous = Zone(new_zone(zones, location, matrix))
+    while previous.older != 0:
+        zones.work += location.clocks
+        if is_within(matrix_of(previous.older), matrix, location.clocks):
+            previous.older = Zone(previous.older).older
+        else:
+            previous = Zone(previous.older)
+
+
+@kernel
 def add_way_out(zones: ZoneSet, edge: Edge, slot: int, later: int, stack: Ints) -> None:
     """Add the valuations that take an edge within the limit, when the timer in a slot is due, and into a later zone."""
     location = edge.source
@@ -368,22 +452,24 @@ def add_way_out(zones: ZoneSet, edge: Edge, slot: int, later: int, stack: Ints) 
 
     for j in range(1, size * (1 - location.is_urgent)):  # a delay meets the lower bounds
         matrix[j] = UNBOUNDED
-    new_zone(zones, location, matrix)
+    replace_smaller(zones, location, matrix)
     for k in range(location.symmetries):
         gather_clocks(matrix, size, Bytes(location.renamed + k * size), stack, size)
         if not is_in_one(zones, location, stack):
-            new_zone(zones, location, stack)
+            replace_smaller(zones, location, stack)
 
 
 @export
-def add_ways_out(zones: ZoneSet, edges: Longs, count: int, slots: Longs, since: int, stack: Ints) -> int:
-    """Go back over each edge, from outside the region and from the zones at the address ``since`` or beyond."""
+def add_ways_out(zones: ZoneSet, edges: Longs, count: int, slots: Longs, done: Longs, stack: Ints) -> int:
+    """Go back over each edge, from outside the region and from the zones beyond its address in ``done``."""
     for k in range(count):
         edge = Edge(edges[k])
-        if zones.is_excluded[edge.orbit] != 0:
+        if zones.is_excluded[edge.orbit] != 0 and done[k] == 0:
             add_way_out(zones, edge, slots[edge.label], 0, stack)
         later = zones.newest[edge.target.number]
-        while later >= since and zones.work <= MAX_WORK_BACKWARD:
+        since = done[k]
+        done[k] = max(later, 1)
+        while later > since and zones.work <= MAX_WORK_BACKWARD:
             add_way_out(zones, edge, slots[edge.label], later, stack)
             later = Zone(later).older
     return count

@@ -61,6 +61,7 @@ class ZoneSearch:
             "cost": 1 + _FAULT_LEVELS * space.labels_of(lambda move: move.is_fault and move.rule.is_bounded),
             "is_excluded": is_excluded,
             "newest": reserve(space.max_locations, np.int64),
+            "shelves": reserve(space.max_locations, np.int64),
             "first_waiting": reserve(LEVELS, np.int64),
             "last_waiting": reserve(LEVELS, np.int64),
         }

@@ -1,17 +1,17 @@
 """The machine code of an automaton, and the memory that holds its locations, edges and zones."""
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import accumulate
 from typing import Any, TypeVar
 
 import numpy as np
 from numpy.typing import DTypeLike, NDArray
 
+from conclave.base.stopwatch import COMPILATION, activity
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.liveness.graph.labels import choice_of, queues_with_unstable_head
 from conclave.engines.search.memory.allocation import reserve
-from conclave.engines.search.symmetry.native_symmetry import add_renaming
+from conclave.engines.search.symmetry.native_symmetry import add_keys, add_renaming
 from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Automaton, Kind, Move
 from conclave.engines.zones.kernels_locations import BUCKETS, MAX_CLOCKS, Space
@@ -19,14 +19,14 @@ from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.symmetry import Renamed
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.changes import changed_words
-from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.expressions import NativeTranslator
 from conclave.semantics.native.jit import JitModule
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.transitions.expr import Expr
-from conclave.semantics.transitions.system import IgnoredMessages, Predicate
+from conclave.semantics.transitions.system import Predicate
 
 S = TypeVar("S", bound=Struct)
 
@@ -44,13 +44,13 @@ class Undecided(Exception):
 class ZoneSpace:
     """The kernels refer to records by their addresses, which ``record``, ``array`` and ``column`` read."""
 
-    def __init__(
-        self, automaton: Automaton, memory: int, renamings: Sequence[Renamed], ignored: Sequence[IgnoredMessages]
-    ) -> None:
+    @activity(COMPILATION)
+    def __init__(self, automaton: Automaton, native: NativeSystem, memory: int, renamings: Sequence[Renamed]) -> None:
+        """``native`` has the steps of the automaton, perhaps without obsolete messages."""
         self.automaton = automaton
         self.renamings = renamings
-        self.system = replace(automaton.system, ignored=tuple(ignored))
-        self.native = compile_native(self.system, optimized=False)
+        self.system = native.system
+        self.native = native
         self.kernels = load_kernels()
         self.groups = np.array([*self._fairness_groups()], np.uint64)
 
@@ -63,6 +63,8 @@ class ZoneSpace:
             check=self.native.check,
             describe=self._code.address("describe"),
             settle=self._code.address("settle"),
+            find_keys=self._code.address("keys"),
+            nodes=renamings[0].old_nodes.size,
             words=self.native.words,
             slots=len(automaton.clocks.slots),
             renamings=len(renamings),
@@ -92,8 +94,8 @@ class ZoneSpace:
         """Return a field, such as ``Zone.location``, of many records."""
         return self.read(addresses + 8 * field.offset)
 
-    def states(self, locations: Int64Array) -> NDArray[np.uint64]:
-        return self.read(self.column(Location.state, locations)[:, None] + 8 * np.arange(self.native.words), np.uint64)
+    def state_of(self, number: int) -> NDArray[np.uint64]:
+        return self.array(self.record(Location, self.locations[number]).state, self.native.words, np.uint64)
 
     def labels_of(self, is_meant: Callable[[Move], bool]) -> BoolArray:
         return np.array([*map(is_meant, self.automaton.moves)], np.bool_)
@@ -132,8 +134,10 @@ class ZoneSpace:
             "labels": np.zeros(fanout, np.int32),
             "successors": np.zeros(fanout * words, np.int64),
             "kept": np.zeros(len(self.automaton.clocks.slots), np.int64),
-            "images": np.zeros(2 * len(self.renamings) * words, np.int64),
-            "matrices": np.zeros(4 * _MATRIX_BYTES, np.uint8),
+            "images": np.zeros(len(self.renamings) * words, np.int64),
+            "has_image": np.zeros(len(self.renamings), np.uint8),
+            "keys": np.zeros_like(self.renamings[0].old_nodes),
+            "matrices": np.zeros(3 * _MATRIX_BYTES, np.uint8),
         }
 
     def _tables(self) -> dict[str, NDArray[Any]]:
@@ -148,10 +152,10 @@ class ZoneSpace:
         self._add_function(module, "describe", description, {})
         self._add_function(module, "settle", [slot.kept for slot in slots], automaton.clocks.settled)
         names = {element.generator: f"rename{k}" for k, element in enumerate(self.renamings) if k}
-        for generator, name in names.items():
-            node = node_domain(self.system.model)
-            assert node is not None
-            add_renaming(module, name, self.native.layout, node, generator)
+        if names and (node := node_domain(self.system.model)) is not None:
+            add_keys(module, self.native, node, self.renamings[0].old_nodes.size)
+            for generator, name in names.items():
+                add_renaming(module, name, self.native.layout, node, generator)
         self._code = JitModule(module.text(), optimized=len(names) > 2)
 
         triples = [(slots.index(slot), description.index(ticks), is_upper) for slot, ticks, is_upper in bounds]
@@ -164,6 +168,7 @@ class ZoneSpace:
             "bounds": np.array(triples, np.int64),
             "parent": np.array([element.parent for element in self.renamings]),
             "generator": np.array([0, *(self._code.address(names[one.generator]) for one in self.renamings[1:])]),
+            "old_nodes": np.array([element.old_nodes for element in self.renamings]),
             "old_slots": np.array([element.old_slots for element in self.renamings]),
         }
 

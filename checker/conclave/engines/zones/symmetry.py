@@ -5,40 +5,50 @@ from typing import NamedTuple
 
 import numpy as np
 
+from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.engines.liveness.graph.csr import Int64Array
-from conclave.engines.search.symmetry.group import Permutation, compose, find_group
-from conclave.engines.search.symmetry.proof import SymmetryProver
+from conclave.engines.search.symmetry.group import Permutation, find_group
+from conclave.engines.search.symmetry.proof import SampledStates, SymmetryProver
+from conclave.engines.search.symmetry.renaming import Renaming
 from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Automaton
-from conclave.semantics.transitions.expr import Expr, cell_of
+from conclave.semantics.transitions.expr import Expr, cell_of, cells_in
 from conclave.semantics.transitions.system import Predicate
 
 _MAX_INTERCHANGEABLE = 6
-"""Each edge tries all renamings."""
+"""Each edge compares the keys of all renamings."""
 
 
 class Renamed(NamedTuple):
-    """An element of the group: an earlier one, followed by a generator. It tells what each slot and label was."""
+    """An element of the group: an earlier one, followed by a generator. It tells what each node, slot and label was."""
 
     parent: int
     generator: Permutation
+    old_nodes: Int64Array
     old_slots: Int64Array
     old_labels: Int64Array
 
 
-def identity(automaton: Automaton) -> Renamed:
-    return Renamed(0, (), np.arange(len(automaton.clocks.slots)), np.arange(len(automaton.moves)))
+def identity(automaton: Automaton, nodes: int = 0) -> Renamed:
+    return Renamed(0, (), np.arange(nodes), np.arange(len(automaton.clocks.slots)), np.arange(len(automaton.moves)))
 
 
-def find_renamings(automaton: Automaton, conditions: Sequence[Sequence[Expr]]) -> list[Renamed]:
+@activity(REDUCTIONS)
+def find_renamings(
+    automaton: Automaton, conditions: Sequence[Sequence[Expr]], samples: SampledStates | None = None
+) -> list[Renamed]:
     """Return the group, from the identity on. It may permute the members of each set of ``conditions``."""
     model = automaton.system.model
     node = node_domain(model)
-    elements = [identity(automaton)]
     if node is None:
-        return elements
+        return [identity(automaton)]
     nodes = node.resolve(model.parameters, model).size
-    prover = SymmetryProver(automaton.system, node)
+
+    def is_refuted(permutation: Permutation) -> bool:
+        renaming = Renaming(automaton.system.terms, node, permutation)
+        return _changes_durations(automaton, renaming) or (samples is not None and samples.refutes(permutation))
+
+    prover = SymmetryProver(automaton.system, node, is_refuted)
     generators: list[Renamed] = []
 
     def is_symmetry(permutation: Permutation) -> bool:
@@ -48,14 +58,24 @@ def find_renamings(automaton: Automaton, conditions: Sequence[Sequence[Expr]]) -
         return found is not None
 
     find_group(nodes, is_symmetry)
-    permutations = [tuple(range(nodes))]
+    elements = [identity(automaton, nodes)]
+    known = {elements[0].old_nodes.tobytes()}
     for number, element in enumerate(elements):  # the list grows during the loop
-        for _, generator, old_slots, old_labels in generators:
-            if (product := compose(permutations[number], generator)) not in permutations:
-                permutations.append(product)
+        for _, generator, old_nodes, old_slots, old_labels in generators:
+            if (product := element.old_nodes[old_nodes]).tobytes() not in known:
+                known.add(product.tobytes())
                 slots = element.old_slots[old_slots]
-                elements.append(Renamed(number, generator, slots, element.old_labels[old_labels]))
+                elements.append(Renamed(number, generator, product, slots, element.old_labels[old_labels]))
     return elements
+
+
+def _changes_durations(automaton: Automaton, renaming: Renaming) -> bool:
+    """Many elections rank their nodes by their timeouts, which neither a sample nor the proof of the steps sees."""
+    system = automaton.system
+    timers = automaton.clocks.timer_states.values()
+    durations = {timer.cell: (timer.shortest.low, timer.longest.high) for timer in timers}
+    renamed = renaming.state(system, automaton.clocks.cells, {system.cells[cell].variable for cell in durations})
+    return any(durations.get(old) != durations[cell] for cell in durations for old in cells_in([renamed[cell]]))
 
 
 def _proved(
@@ -78,4 +98,4 @@ def _proved(
             return None
     if not all(any(maps_to(old, new) for new in alike) for alike in conditions for old in alike):
         return None
-    return Renamed(0, permutation, np.array(old_slots), np.argsort(proved.images))
+    return Renamed(0, permutation, np.argsort(permutation), np.array(old_slots), np.argsort(proved.images))

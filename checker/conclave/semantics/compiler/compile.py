@@ -21,6 +21,7 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, UsageError
+from conclave.base.stopwatch import COMPILATION, activity
 from conclave.language.data import types
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.data_types import WideSetType
@@ -94,6 +95,7 @@ _ATTEMPTS_PER_RULE = 3
 """How many instances of each rule are executed to collect mistakes."""
 
 
+@activity(COMPILATION)
 def compile_model(
     model: Model,
     properties: list[Property] | None = None,

@@ -18,6 +18,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
+from conclave.base.stopwatch import COMPILATION, activity
 from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.jit import JitModule, SubprocessJitModule
@@ -244,6 +245,7 @@ class NativeSystem:
             yield
 
 
+@activity(COMPILATION)
 def compile_native(system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> NativeSystem:
     """Compile the steps and predicates of a system.
 

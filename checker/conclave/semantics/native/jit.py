@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from llvmlite import binding
 
 from conclave.base.deadline import GaveUp
+from conclave.base.stopwatch import COMPILATION, activity
 from conclave.base.waiting import Threads, await_result
 from conclave.semantics.native.kernels.processor import host_processor
 
@@ -37,6 +38,7 @@ class JitModule:
     def is_compiling(self) -> bool:
         return not self._engine.done()
 
+    @activity(COMPILATION)
     def address(self, name: str) -> int:
         """Wait for compilation and return a function's address. Raises the compiler's error, or ``GaveUp`` at the
         deadline.

@@ -40,7 +40,7 @@ def test_no_symmetry_is_wrongly_refuted() -> None:
         found = explore(Request(made.model(), "model", (), 12 << 20, threads=1), properties)
         node = made.model_class.Node
         assert found.search.unreduced is not None
-        samples = SampledStates(found.native, node, found.search.unreduced)
+        samples = SampledStates(found.native, node, found.search.unreduced.state, found.search.unreduced.states)
         prover = SymmetryProver(compile_model(made.model(), properties), node)
         refuted = [to for to in (EXCHANGE, TURN) if samples.refutes(to)]
         assert not any(map(prover.is_symmetry, refuted)), refuted
@@ -52,6 +52,7 @@ def test_no_symmetry_is_wrongly_refuted() -> None:
 def test_no_proof_is_attempted_if_identities_differ() -> None:
     found = explore(Request(ChangRoberts(n=4, identities=(2, 4, 1, 3)), "model", (), 12 << 20, threads=1))
     assert found.search.unreduced is not None
-    samples = SampledStates(found.native, ChangRoberts.Node, found.search.unreduced)
+    search = found.search.unreduced
+    samples = SampledStates(found.native, ChangRoberts.Node, search.state, search.states)
     assert samples.refutes((1, 0, 2, 3))
     assert samples.refutes((1, 2, 3, 0))

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import interruptible
+from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.bdd.engine import has_bdd_library
 from conclave.checking.adapters.explorer.tiers import reporting_once
@@ -109,6 +110,7 @@ class DroppingCheck:
         return logged_search(EXPLORER, partial(self._check, system=replace(self._reduced, ignored=())), request)
 
 
+@activity(REDUCTIONS)
 def find_obsolete(request: Request, system: TransitionSystem, wants_idle: bool) -> tuple[IgnoredMessages, ...]:
     """Return the conditions of each link, or nothing if the request needs all messages."""
     clock = timing_of(system.model)

@@ -70,7 +70,7 @@ class NativeSymmetry:
         for permutation, name in names.items():
             add_renaming(module, name, layout, node, permutation)
         if group.transpositions:
-            _add_keys(module, Terms(), native, node, group.nodes)
+            add_keys(module, native, node, group.nodes)
 
         self.fields = Symmetry.new(step=native.step, words=layout.words, nodes=group.nodes)
         for name in ("canonical_step", "names_step"):
@@ -164,11 +164,11 @@ def _store(function: FunctionBuilder, index: int, value: str) -> None:
     function.emit_void(f"store i64 {value}, ptr {address}, align 8")
 
 
-def _add_keys(module: ModuleBuilder, terms: Terms, native: NativeSystem, node: Domain[Any], nodes: int) -> None:
+def add_keys(module: ModuleBuilder, native: NativeSystem, node: Domain[Any], nodes: int) -> None:
     """Emit ``keys(state, out)``, which writes the sort key of each node."""
     function = FunctionBuilder(module, "i64 @keys(ptr %state, ptr %out)")
     translator = NativeTranslator(function, native.layout)
-    for index, key in enumerate(_NodeKeys(terms, native.system, node, nodes).keys):
+    for index, key in enumerate(_NodeKeys(Terms(), native.system, node, nodes).keys):
         _store(function, index, translator.scalar(key))
     function.emit_void("ret i64 0")
     module.add(function)

@@ -22,7 +22,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.symmetry.group import Permutation
 from conclave.engines.search.symmetry.normal_terms import NormalTerms
 from conclave.engines.search.symmetry.renaming import (
@@ -298,14 +297,17 @@ class SampledStates:
     This refutes most non-symmetries, and is much cheaper than a failed proof.
     """
 
-    def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch, terms: int = 0) -> None:
+    def __init__(
+        self, native: NativeSystem, node: Domain[Any], state: Callable[[int], Words], count: int, terms: int = 0
+    ) -> None:
+        """``state`` returns one of the ``count`` states of a search, by its number."""
         self._native = native
         self._node = node
-        self._search = search
+        self._kinds = np.zeros(native.system.labels, np.int32)
         self._rule_start = np.array(native.system.rule_start)
         self._predicates = [expr for pred in native.system.predicates for expr in (pred.value, pred.error)]
-        size = min(max(MIN_SAMPLE, terms // TERMS_PER_STATE), MAX_SAMPLE, search.states)
-        self._states = [search.state(number) for number in Random(0).sample(range(search.states), size)]
+        size = min(max(MIN_SAMPLE, terms // TERMS_PER_STATE), MAX_SAMPLE, count)
+        self._states = [*map(state, Random(0).sample(range(count), size))]
 
     def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
@@ -353,9 +355,8 @@ class SampledStates:
 
     def _successors(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
         """Return the successors of a state and their rules, or None on a model error."""
-        control = self._search.control
         with self._native.without_probes():  # a renamed state need not be reachable
-            edges = successors(self._native.address("step"), state, control.fanout, int(control.kind_of))
+            edges = successors(self._native.address("step"), state, self._native.fanout + 1, self._kinds.ctypes.data)
         if edges is None:
             return None
         states, labels = edges

@@ -13,6 +13,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
+from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.engines.search.memory.memory_search import MemorySearch, start_search
 from conclave.language.data.domains import Domain
@@ -151,6 +152,7 @@ class SymmetryReduction:
         self._spent += cost
         budget.spent += cost
 
+    @activity(REDUCTIONS)
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
         from conclave.engines.search.symmetry.group import Permutation, find_group
@@ -160,7 +162,9 @@ class SymmetryReduction:
         request = self._request
 
         unreduced = self.current.unreduced
-        samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
+        samples = None
+        if unreduced is not None:
+            samples = SampledStates(self._native, node, unreduced.state, unreduced.states, self._terms)
         known = request.budget.symmetries
         asked = tuple(predicate.name for predicate in system.predicates)
 

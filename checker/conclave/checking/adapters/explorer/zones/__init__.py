@@ -2,5 +2,5 @@
 
 Start with ``check.py``, which searches and decides the properties of states. ``temporal.py`` decides those of runs,
 with the tests of ``horizon.py``, and ``outages.py`` finds the time without a leader.
-``checking/questions.py`` says when zones are used.
+``ahead.py`` lets a second core help. ``checking/questions.py`` says when zones are used.
 """

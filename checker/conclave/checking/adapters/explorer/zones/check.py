@@ -2,6 +2,7 @@
 
 A violated invariant is reported as soon as a zone has it. After a complete search, random runs audit the zones, and
 their graph decides the other properties. A limited search of ticks takes those that stay undecided.
+In a long check, another process takes the random runs beside the search, and finds the time without a leader.
 """
 
 from collections.abc import Callable, Iterator
@@ -13,9 +14,12 @@ import numpy as np
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.numerals import plural
+from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.dropping import find_obsolete
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
+from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged_search
 from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
@@ -26,7 +30,9 @@ from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
-from conclave.engines.zones.audit import audit_zones
+from conclave.engines.search.symmetry.proof import SampledStates
+from conclave.engines.search.symmetry.symmetry_reduction import node_domain
+from conclave.engines.zones.audit import audit_zones, random_walk
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.concrete import run_of
 from conclave.engines.zones.graph import ZoneGraph
@@ -34,7 +40,7 @@ from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.schedule import Event, schedule_to, stay_in
 from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
-from conclave.engines.zones.symmetry import find_renamings, identity
+from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
@@ -43,6 +49,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.frontend.class_body import unchecked_predicates
+from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
@@ -62,10 +69,14 @@ from conclave.semantics.results.verdict import (
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
+from conclave.semantics.transitions.system import IgnoredMessages
+from conclave.specs.election import recovery
 from conclave.specs.operation import leader_within
 
 _MANY_ZONES = 30_000
 """Finding so many takes about as long as the proofs of symmetry and of obsolete messages."""
+_SAMPLES = 8
+"""The locations on which a symmetry is tested. More take longer than a proof that fails."""
 _ZONES_PER_AUDIT = 10_000
 _AUDITS = range(2, 20)
 """The number of random runs. Each takes about as long as a few thousand zones."""
@@ -77,8 +88,9 @@ _TICK_STATES = 5_000_000
 
 def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run]) -> Run:
     try:
-        check = _ZoneCheck(request)
-        result = check.run()
+        with Background.of(request) as background:
+            check = _ZoneCheck(request, background)
+            result = check.run()
     except Undecided:
         return logged_search(EXPLORER, check_with_ticks, request)
     except GaveUp as problem:
@@ -111,8 +123,9 @@ def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
 class _ZoneCheck:
     """The findings are attributes, so that they survive the end of the time."""
 
-    def __init__(self, request: Request) -> None:
+    def __init__(self, request: Request, background: Background) -> None:
         self._request = request
+        self._background = background
         self._states = request.selection.states
         control = compile_for_search(replace(request, model=control_copy(request.model)), self._states)
         self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
@@ -126,7 +139,12 @@ class _ZoneCheck:
         self._verdicts: dict[str, Verdict] = {}
         self.undecided: list[str] = []
         self._runs: ZoneRuns | None = None
-        self._begin()
+        self._renamings: list[Renamed] | None = None
+        self._ignored: list[IgnoredMessages] | None = None
+        self._native: NativeSystem | None = None
+        with interruptible(request.deadline):
+            self._reduce()
+            self._begin()
 
     def run(self) -> Run:
         request = self._request
@@ -147,30 +165,55 @@ class _ZoneCheck:
 
     # The search.
 
-    def _begin(self) -> None:
+    @activity(REDUCTIONS)
+    def _reduce(self, samples: SampledStates | None = None) -> bool:
+        """Prove the reductions that the budget asks for, each once. Return whether there is a new one."""
         request = self._request
-        automaton = self._automaton
         budget = request.budget
-        with interruptible(request.deadline):
-            may_rename = not request.options.get("no_symmetry") and not self._conditions.names_nodes
-            renamings = (
-                find_renamings(automaton, self._conditions.sets)
-                if may_rename and budget.has_many_zones
-                else [identity(automaton)]
-            )
-            ignored = find_obsolete(request, automaton.control, wants_idle=False) if budget.drops_messages else ()
-            memory = request.memory * 3 // 4  # the rest is for the graph
-            self._space = ZoneSpace(
-                automaton, memory, renamings, [link for link in ignored if link.obsolete is not None]
-            )
-            self._search = ZoneSearch(self._space).from_start(initial_locations(self._space))
+        automaton = self._automaton
+        asked = _ZoneCheck, request.selection.names
+        may_rename = not request.options.get("no_symmetry") and not self._conditions.names_nodes
+        is_promising = budget.has_many_zones and budget.symmetries.get(asked, True)
+        wants_renamings = may_rename and is_promising and self._renamings is None
+
+        has_new = False
+        proof = Ahead("symmetry", lambda _: find_renamings(automaton, self._conditions.sets, samples))
+        if budget.drops_messages and self._ignored is None:
+            if wants_renamings:
+                proof.start(self._background, self._model)
+            found = find_obsolete(request, automaton.control, wants_idle=False)
+            self._ignored = [link for link in found if link.obsolete is not None]
+            if self._ignored:
+                self._native = None
+                has_new = True
+        if wants_renamings:
+            (self._renamings,) = proof.results()
+            budget.symmetries[asked] = len(self._renamings) > 1
+            has_new |= len(self._renamings) > 1
+        return has_new
+
+    def _begin(self) -> None:
+        automaton = self._automaton
+        if self._native is None:
+            system = replace(automaton.system, ignored=tuple(self._ignored or ()))
+            self._native = compile_native(system, optimized=False)
+        memory = self._request.memory * 3 // 4  # the rest is for the graph
+        self._space = ZoneSpace(automaton, self._native, memory, self._renamings or [identity(automaton)])
+        self._search = ZoneSearch(self._space).from_start(initial_locations(self._space))
         self._tested = 0
+        self._start_walks()
+
+    def _start_walks(self) -> None:
+        self._walks = Ahead(AUDIT, partial(random_walk, self._search, self._model))
+        if self._request.budget.has_many_zones:
+            self._walks.start(self._background, self._model, _AUDITS[-1])
 
     def _explore(self) -> Stop | None:
         request = self._request
         for _ in self._search.slices():
             self._find_violations()
             self._report_progress()
+            self._walks.collect()
             stored = self._search.fields.stored
             is_many = stored > threshold(_MANY_ZONES, low=0)
             is_decided = request.selection.names <= self._verdicts.keys()
@@ -191,7 +234,20 @@ class _ZoneCheck:
         is_large = self._search.fields.stored > threshold(4 * _MANY_ZONES, low=0)
         budget.has_many_zones = True
         budget.drops_messages |= has_backlogs or is_large or not self._model.counting
-        return before != (budget.has_many_zones, budget.drops_messages)
+        if before == (budget.has_many_zones, budget.drops_messages):
+            return False
+
+        has_new = self._reduce(self._samples())
+        if not has_new and not before[0]:
+            self._start_walks()
+        return has_new
+
+    def _samples(self) -> SampledStates | None:
+        space = self._space
+        if (node := node_domain(self._model)) is None:
+            return None
+        spacing = space.fields.count // _SAMPLES
+        return SampledStates(space.native, node, lambda k: space.state_of(k * spacing), _SAMPLES)
 
     def _find_violations(self) -> None:
         locations = self._space.locations[self._tested :]
@@ -243,12 +299,18 @@ class _ZoneCheck:
     def _decide(self) -> None:
         request = self._request
         zones = ZoneGraph(self._search)
-        audit_zones(self._search, self._model, _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)])
+        runs = ZoneRuns(zones, self._model, self._conditions)
+        is_large = zones.zones.size > threshold(_MANY_ZONES, low=0)
+        if is_large and any(prop.function is recovery for prop, _ in request.selection.temporal):
+            runs.figure.start(self._background, self._model)
+        with activity(AUDIT):
+            count = _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)]
+            audit_zones(self._search, self._walks.results(count))
         if request.gaps is not None:
             from conclave.engines.audit.gaps import audit_gaps
 
             audit_gaps(self._space.native, request.gaps)
-        runs = self._runs = ZoneRuns(zones, self._model, self._conditions)
+        self._runs = runs
         builder = self._builder
         for name, early in self._verdicts.items():  # these were found while the search was under way
             self._verdicts[name] = replace(early, scope=builder.scope, extent=builder.extent)

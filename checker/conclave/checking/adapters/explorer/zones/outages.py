@@ -84,12 +84,14 @@ class Outages:
         late = np.column_stack((untied.locations, untied.zones + Zone.bytes))[asked].tolist()
 
         timely = ZoneSearch(space, region=zones.region(is_open), outage_limit=longest)
-        since = 1
-        while late and since < (end := space.fields.free):
-            for batch in np.array_split(edges, edges.size // BATCH + 1):
-                space.kernels.add_ways_out(timely.fields, batch, batch.size, slots, since, stack)
+        done = np.zeros_like(edges)
+        found = -1
+        while late and found < timely.fields.stored:
+            found = timely.fields.stored
+            for k in range(0, edges.size, BATCH):
+                count = min(BATCH, edges.size - k)
+                space.kernels.add_ways_out(timely.fields, edges[k:], count, slots, done[k:], stack)
                 timely.finished()  # it raises if the time or the memory has run out
-            since = end
             while late and space.kernels.is_in_union(timely.fields, *late[-1], stack):
                 late.pop()
         return bool(late)

@@ -5,12 +5,15 @@ to stop, and no bound hides a loop. Each test errs on the side of ``Undecided``.
 """
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
 import numpy as np
 
 from conclave.base.deadline import Cause
+from conclave.base.stopwatch import activity
+from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors, valuation_of, with_vacuity
@@ -51,6 +54,8 @@ from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import elected, goals_of_recovery, has_equal_terms, recovery
 from conclave.specs.operation import stability, stays_in_office
+
+_FAILOVER = "failover time"
 
 
 class Conditions(StateFormulas):
@@ -104,7 +109,9 @@ class ZoneRuns:
         self._conditions = conditions
         self._faults = self.labels.faults()
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
-        self._outages = Outages(zones, model)
+        outages = self._outages = Outages(zones, model)
+        is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon
+        self.figure = Ahead(_FAILOVER, lambda _: outages.failover(is_exact))
 
         occasions = (elected, has_equal_terms) if has_leaders(model) else ()
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]
@@ -179,7 +186,8 @@ class ZoneRuns:
 
     @cached_property
     def _failover(self) -> Failover:
-        figure = self._outages.failover(not self.at_horizon.any() and not self._space.system.may_miss_horizon)
+        with activity(_FAILOVER):
+            (figure,) = self.figure.results()
         if figure.excludes_ties:
             self._require_avoidable_ties()
         return figure
@@ -207,11 +215,18 @@ class ZoneRuns:
         spent = self._space.labels_of(lambda move: move.is_fault and move.rule.is_bounded)
         query = LoopQuery(~ceasing & ~spent, [*map(self._conditions.of, shape.recur)])
         ties = ceasing & self._ties
-        is_anywhere = shape.hold == TRUE and shape.first == TRUE and shape.trigger is None
-        if not is_anywhere:
-            zones = self._from_trigger(shape)
+        if shape.hold == TRUE and shape.first == TRUE and shape.trigger is None:
+            return self._loop_among(zones, self._where(shape.lasting), query, ties)
 
-        vertices = self._where(shape.lasting, zones)
+        # If no such loop exists anywhere, it does not matter where the runs begin.
+        anywhere = self._where(shape.lasting) & self._where(shape.hold)
+        if not self.at_horizon.any() and not query.suspects(zones, anywhere):
+            with suppress(Undecided):
+                return self._loop_among(zones, anywhere, query, ties)
+        zones = self._from_trigger(shape)
+        return self._loop_among(zones, self._where(shape.lasting, zones), query, ties)
+
+    def _loop_among(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery, ties: BoolArray) -> Schedule | None:
         if schedule := query.find(zones, vertices):
             return schedule
         if ties.any():

@@ -1,0 +1,47 @@
+"""Lets another process do a part of a large check of zones, ahead of its turn. It saves time, and changes no result."""
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from typing import Generic, TypeVar
+
+from conclave.checking.asking.background import Background, Process, key_of
+from conclave.checking.asking.log import asking
+from conclave.language.model import Model
+from conclave.semantics.results.engine_names import EXPLORER
+
+T = TypeVar("T")
+
+
+class Ahead(Generic[T]):
+    """Numbered pieces of work, which do not depend on each other. ``name`` is that of its row in ``--plan``."""
+
+    def __init__(self, name: str, work: Callable[[int], T]) -> None:
+        self._name = name
+        self._work = work
+        self._process: Process | None = None
+
+    def start(self, background: Background, model: Model, count: int = 1) -> None:
+        def attempt() -> Iterator[T]:
+            with suppress(Exception):  # the work is then repeated in its turn, and meets the same exception
+                yield from map(self._work, range(count))
+
+        with asking(self._name):
+            self._process = background.start_process(key_of(EXPLORER, model, self._name), model, attempt)
+
+    def collect(self) -> list[T]:
+        """Return the results so far. Call it now and then, since a full channel stops the other process."""
+        if self._process is None:
+            return []
+        self._process.collect()
+        return self._process.values
+
+    def results(self, count: int = 1) -> list[T]:
+        """This process works from the last piece down, until it meets the other."""
+        last: list[T] = []
+        if self._process is not None:
+            while len(self.collect()) + 1 < count - len(last):
+                last.insert(0, self._work(count - len(last) - 1))
+            self._process.wait(count - len(last))
+            self._process.worker.stop()
+        first = self.collect()[: count - len(last)]
+        return [*first, *map(self._work, range(len(first), count - len(last))), *last]
