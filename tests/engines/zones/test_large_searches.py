@@ -27,8 +27,8 @@ def report(threads: int, **changes) -> dict:
 def test_a_second_core_changes_no_result(monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     alone, helped = report(1), report(2)
-    assert "2010" in json.dumps(alone["failover"])
-    for key in ("properties", "failover", "states", "transitions"):
+    assert "2010" in json.dumps(alone["without_leader"])
+    for key in ("properties", "without_leader", "states", "transitions"):
         assert alone[key] == helped[key]
 
 
