@@ -76,6 +76,29 @@ def test_a_stall_needs_one_search() -> None:
     assert [entry.unit for entry in entries] == ["zone"]
 
 
+class Deferring(RaftTimed):
+    """One message waits on its link until the receiver knows a leader."""
+
+    has_asked = Map(Election.Node, bool)
+    requests = Network(Election.Node, carries=bool)
+
+    @timeout(i=Election.Node, after=50)
+    def ask(self, i):
+        when(i == 0 and not self.has_asked[i])
+        self.has_asked[i] = True
+        self.requests.send(i, 1, True)
+
+    @receive(requests)
+    def on_request(self, i, sender, message):
+        when(self.leader[i] is not None)
+
+
+@pytest.mark.soundness
+def test_a_message_that_ripens_forces_no_tie() -> None:
+    settings = {"n": 2, "latency": 5, "slow_links": 0, "properties": "recovery", "bounded": True}
+    assert check(Deferring, **settings).failover.time == check(Deferring, resolution=5, **settings).failover.time == 405
+
+
 class Ladder(Election):
     """Node k starts its timer when that of node k - 1 has expired, beside a slow timer of each node."""
 

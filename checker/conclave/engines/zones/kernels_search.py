@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from conclave.engines.zones.kernels_locations import (
     FAILED,
+    FULL,
     Edge,
     Space,
     allocate,
@@ -143,6 +144,8 @@ def shelf_with_room(zones: ZoneSet, location: Location) -> Shelf:
             return old
         room = 2 * old.room
     shelf = Shelf(allocate(zones.space, Shelf.bytes + (4 * LANES + 8) * room))
+    if zones.space.obstacle == FULL:  # a large shelf would exceed the margin
+        return old
     shelf.room = room
     for place in range(room >> 1):
         append_zone(shelf, zones_on(old)[place], load_lanes(summary_at(old, place), LANES))
@@ -239,7 +242,9 @@ def add_zone(zones: ZoneSet, location: Location, matrix: Ints, edge: int, level:
     may_grow = zones.is_exact == 0 and zone.older != 0
     while may_grow:
         may_grow = take_over(zones, Shelf(zones.shelves[location.number]), zone)
-    append_zone(shelf_with_room(zones, location), int(zone), summary_of(matrix_of(int(zone)), location))
+    shelf = shelf_with_room(zones, location)
+    if zones.space.obstacle != FULL:
+        append_zone(shelf, int(zone), summary_of(matrix_of(int(zone)), location))
 
     if zones.first_waiting[zone.level] == 0:
         zones.first_waiting[zone.level] = int(zone)

@@ -74,7 +74,7 @@ class Outages:
         is_open = self.is_leaderless & ~self._is_cut_off
         is_due = space.labels_of(lambda move: keeps_time(space.automaton.timing, move.rule))
         # An expiry that waits for its rivals adds nothing to the tie, which is the same step without that wait.
-        is_due &= ~space.labels_of(lambda move: any(bound.ticks.low > 0 for bound in move.bounds[1:]))
+        is_due &= ~space.labels_of(lambda move: any(not b.is_upper and b.ticks.low > 0 for b in move.bounds[1:]))
         edges = np.unique(zones.edges[is_open[zones.sources] & zones.graph.labeled(is_due)])
         edges = edges[::-1].copy()  # the newest first, so that one round goes back many steps
         slots = np.array([*map(self._slowest_slot, space.automaton.moves)])
