@@ -175,7 +175,7 @@ def test_imports_point_one_way() -> None:
 
 PARTS_OF_CHECKING = (
     "loading engine evidence decision questions cutoffs lifted knowledge asking timing hints sizes verdicts dispatch "
-    "quantitative beyond saved further plan run_engine shrinking advice cross_check adapters verify_certificate"
+    "quantitative beyond saved further scopes plan run_engine shrinking advice cross_check adapters verify_certificate"
 )
 
 

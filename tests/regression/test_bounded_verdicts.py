@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave import check, check_faults
-from conclave.checking.further import wider_limits
+from conclave.checking.scopes import wider_limits
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.since_last import summarize

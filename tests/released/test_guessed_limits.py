@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.further import wider_limits
+from conclave.checking.scopes import wider_limits
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from tests.released.test_durations import Capture, checked, edit

@@ -9,6 +9,7 @@ Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, w
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``asking/`` and ``lifted/``.
    They yield evidence (``evidence.py``), as do ``timing/``, ``knowledge/`` and ``hints/``.
 4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of each ◐.
+   ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.
 5. After *violated*, ``shrinking/`` rids the run of needless faults and steps, and ``saved/`` writes it to a file, or
    replays such a file in a changed model. ``advice/`` suggests what to change, and tries it.
 
@@ -20,7 +21,7 @@ A slow machine may say *unknown* where a fast one has a verdict. Its speed has f
 * A search is looked at between slices of time, so a further search that ends within a slice of its limit on the states
   may count or not. That may change the scope of a *holds*: its horizon or its early timeouts.
 * It decides when symmetry is proved, which lowers those counts.
-* It decides which trials of advice finish, and which weaker answers an *unknown* gets.
+* It decides which trials of advice finish, and which easier scopes have an answer when the check ends.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and how far proofs are tested in small instances
   (``adapters/every_n/small_instances.py``).

@@ -19,6 +19,7 @@ from conclave.checking.evidence import (
     Assumed,
     BoundedBy,
     Carries,
+    CoveredBy,
     CutShort,
     Doubt,
     Evidence,
@@ -76,6 +77,10 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case Widened(proof, factor, is_demanded) if not has_run(known := result.verdict(proof.property)):
             first = known if known.narrower is None else known.narrower
             return result.with_proof(replace(proof, widening=factor, narrower=None if is_demanded else first))
+        case CoveredBy(found):
+            own = {verdict.property: verdict for verdict in result.verdicts}
+            verdicts = tuple(own[verdict.property] for verdict in found.verdicts if verdict.property in own)
+            return replace(found, verdicts=verdicts, interrupted=result.interrupted)
         case Ran(found):
             kept = (note for note in result.notes if not isinstance(note, NeverEnabledNote))
             notes = (*kept, *(note for note in found.notes if isinstance(note, NeverEnabledNote)))
@@ -116,8 +121,8 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
             return replace(verdict, skips_near_ties=True)
         case Vacuous(verdict.property, reason) if verdict.is_proof:
             return replace(verdict, vacuous=verdict.vacuous or reason)
-        case Weaker(verdict.property, answers) if verdict.outcome is Outcome.UNKNOWN:
-            return replace(verdict, weaker=answers)
+        case Weaker(verdict.property, answers, reason) if verdict.outcome is Outcome.UNKNOWN:
+            return replace(verdict, weaker=answers, reason=reason)
         case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
             scope = verdict.scope.replace(verdict.extent.horizon_suffix, "")
             return replace(verdict, is_proved_beyond=True, scope=scope)

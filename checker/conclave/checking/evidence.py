@@ -70,8 +70,17 @@ class Vacuous(NamedTuple):
 
 
 class Weaker(NamedTuple):
+    """What easier scopes say of an unknown. The ``reason`` names one of them."""
+
     name: str
     answers: tuple[WeakerAnswer, ...]
+    reason: str
+
+
+class CoveredBy(NamedTuple):
+    """The proofs come from the check of an easier scope, so the figures and notes do, too."""
+
+    found: Run
 
 
 class HoldsToHorizon(NamedTuple):
@@ -107,7 +116,7 @@ class BoundedBy(NamedTuple):
 
 
 class Widened(NamedTuple):
-    """Replaces a verdict by a proof with wider limits. ``is_demanded``: they do not depend on the machine's speed."""
+    """Replaces a verdict by a proof with other limits. ``is_demanded``: they do not depend on the machine's speed."""
 
     proof: Verdict
     factor: int
@@ -140,6 +149,7 @@ Evidence = (
     | SkippedNearTies
     | Vacuous
     | Weaker
+    | CoveredBy
     | HoldsToHorizon
     | LookedBeyond
     | Unreached

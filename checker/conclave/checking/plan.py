@@ -2,7 +2,7 @@
 
 Each further question yields evidence, from which ``decision.py`` revises the verdicts. It asks only about the
 properties that it can still change, and starts with the sizes that the first question has found. If a ◐ remains, the
-same plan is followed again with wider limits.
+same plan is followed again in wider scopes (``scopes/``).
 
 The strongest question does not come first, though its *holds* would settle the others. It has ten times the states or
 no end at all, and most drafts have a bug that the user's question shows at once, with the simplest run.
@@ -24,7 +24,6 @@ from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
 from conclave.checking.further.remarks import remarks
 from conclave.checking.further.shared_counterexamples import shared_counterexamples
-from conclave.checking.further.weaker import WeakerQuestions
 from conclave.checking.knowledge.assumptions import watching_compiler
 from conclave.checking.questions import asks_about_rivals, starves_as_given
 from conclave.checking.timing.urgency import has_clock
@@ -101,14 +100,12 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
     """``ask`` answers one question. ``run_check`` takes another configuration to its final verdicts."""
     background = Background.of(request)
     check = Check(request, engine, ask, background)
-    weaker = WeakerQuestions(check, run_check)
     with background, reusing_systems(), watching_compiler(request.model) as compiled:
         _start_at_once(check)
-        as_given = check.result = _as_given(check, weaker)
+        as_given = check.result = _as_given(check)
         for question in plan_of(check):
             with asking(question.name):
                 check.result = _with_valid_certificates(as_given, decide(check.result, question.evidence(check)))
-        check.result = decide(check.result, weaker.evidence(check.result))
         check.result = decide(check.result, shared_counterexamples(check))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
@@ -131,7 +128,7 @@ def _with_valid_certificates(as_given: Run, result: Run) -> Run:
     return without_overturned_certificates(as_given, result)
 
 
-def _as_given(check: Check, weaker: WeakerQuestions) -> Run:
+def _as_given(check: Check) -> Run:
     request = check.request
 
     def report(of_states: Run) -> None:
@@ -141,19 +138,20 @@ def _as_given(check: Check, weaker: WeakerQuestions) -> Run:
 
     watched = replace(request, on_partial_result=report, asks_about_starvation=starves_as_given(request))
     with asking("as given"):
-        result = answer(check.ask, weaker.watching(watched), check.engine)
-        weaker.pause()
+        result = answer(check.ask, watched, check.engine)
         result = covered(with_skipped_properties(request, check.engine, result))
         return Checker.of(result.model).explain_growth(result)
 
 
 def _widen(check: Check, run_check: Ask) -> None:
-    """Does a ◐ fail with wider limits, or while a link is silent for however long?"""
-    from conclave.checking.further.silent_link import silent_link, start_silent_link
-    from conclave.checking.further.wider_limits import wider_limits
+    """Does a ◐ hold for any stall? Else, does it fail with wider limits, or while a link is silent for however long?"""
+    from conclave.checking.scopes.any_stall import any_stall
+    from conclave.checking.scopes.silent_link import silent_link, start_silent_link
+    from conclave.checking.scopes.wider_limits import wider_limits
 
     if check.request.on_partial_result is not None and check.request.wider == 1:
         check.request.on_partial_result(check.result)
+    check.result = decide(check.result, any_stall(check.request, check.result))
     with asking("a silent link"):
         start_silent_link(check)
     check.result = decide(check.result, wider_limits(check, run_check))

@@ -5,9 +5,11 @@ from functools import partial
 
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.asking.follow_up import Ask
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.plan import follow_plan
+from conclave.checking.scopes.easier import EasierScopes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
@@ -28,7 +30,13 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     _validate_options(request, name)
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
-    result = call_on_large_stack(partial(follow_plan, request, name, dispatch, run_engine))
+
+    def plan(scope: Request, ask: Ask) -> Run:
+        return follow_plan(scope, name, ask, run_engine)
+
+    # A suite or a table gets exactly its question.
+    check = EasierScopes(request, name, plan, dispatch).check if request.is_single else partial(plan, request, dispatch)
+    result = call_on_large_stack(check)
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     return replace(result, unchecked=_unchecked(request, result), warnings=warnings)
 

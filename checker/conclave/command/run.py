@@ -190,6 +190,7 @@ def _check(args: argparse.Namespace) -> int:
             wider=args.wider,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
+            on_easier_answer=display.on_easier_answer,
             is_single=True,
             is_interactive=not args.json,
             may_fork=True,

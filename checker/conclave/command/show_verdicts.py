@@ -37,18 +37,21 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     folded = {v.property: v for v in verdicts if v.property in minor and v.outcome is Outcome.HOLDS}
     if verbose or len(folded) == 1:
         folded = {}
+    open_minor = [v.property for v in verdicts if v.property in minor and not v.is_final]
+    if verbose or len(open_minor) == 1:
+        open_minor = []
 
     unknown: dict[str, list[str]] = {}
     for verdict in verdicts:
         if verdict.outcome is Outcome.UNKNOWN:
             unknown.setdefault(verdict.reason, []).append(verdict.property)
     below = {reason: names for reason, names in unknown.items() if len(names) > 1 or len(reason) > _MAX_REASON}
-    below |= {verdict.reason: unknown[verdict.reason] for verdict in verdicts if verdict.weaker}
+    below |= {v.reason: unknown[v.reason] for v in verdicts if v.weaker or v.property in open_minor}
 
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
     for verdict in verdicts:
-        if verdict.property in folded:
+        if verdict.property in folded or verdict.property in open_minor:
             continue
         status = colorize(verdict.outcome.value, verdict.outcome)
         if verdict.weaker:
@@ -63,6 +66,8 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
+    if open_minor:
+        lines.append(f"  {mark(Outcome.UNKNOWN)} {plural(len(open_minor), 'further check')}")
     if folded:
         lines += _folded_lines(folded.values())
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]

@@ -23,7 +23,7 @@ from conclave.base.deadline import Deadline, GaveUp, OutOfTime, check_deadlines,
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.follow_up import GRACE_SECONDS, Ask
-from conclave.checking.asking.log import Entry, new_entry, record, recording
+from conclave.checking.asking.log import Entry, asking, new_entry, record, recording
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -69,7 +69,7 @@ class Process:
         from conclave.checking.asking.serialization import to_bytes
 
         def serve(channel: Channel) -> None:
-            with recording() as entries, reusing_systems():
+            with recording() as entries, reusing_systems(), asking(entry.question):
                 for value in work():
                     channel.send((entries, to_bytes(value)))
                     entries.clear()
@@ -97,7 +97,7 @@ class Process:
             for entries, data in self.worker.messages():
                 self.values.append(from_bytes(data, lambda: resized(self._model, {})))
                 for entry in entries:
-                    record(replace(entry, question=self._entry.question, is_in_background=True))
+                    record(replace(entry, is_in_background=True))
 
     def wait(self, count: float = inf) -> None:
         """Collect until there are so many values, or the work ends. Raises like ``check_deadlines``."""

@@ -9,7 +9,7 @@ in which terms grow forever, so such verdicts are tested on two copies of the mo
   on which ``bad_states.py``, ``bad_prefixes.py`` and ``loops.py`` look for violations that are not spurious
   (``wider_bounds.py``). ``findings.py`` confirms and words what they find.
 
-``widening.py`` makes a third kind of copy, with a more distant horizon, for ``further/wider_limits.py``.
+``widening.py`` makes a third kind of copy, with a more distant horizon, for ``scopes/wider_limits.py``.
 
 Start with ``revision.py``, the entry point, then read ``look.py``.
 """

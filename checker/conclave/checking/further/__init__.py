@@ -4,5 +4,5 @@ A question takes a ``Check``, searches variants of its model with ``asking/searc
 no verdict: ``decision.py`` does. To add one, give it a file here and a line in ``plan_of``. If it can withhold a proof
 that a suite may have recorded, it also needs a ``Safeguard``. If it leaves a limit, ``cutoffs.py`` has to list that.
 
-``wider_limits.py`` and ``silent_link.py`` follow those of ``plan_of`` if a ◐ remains. ``changing_leaders.py`` is last.
+``changing_leaders.py`` comes last, after the wider scopes of ``scopes/``.
 """

@@ -8,7 +8,7 @@ from __future__ import annotations
 import ast
 import math
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from itertools import accumulate
 from random import Random
@@ -171,10 +171,15 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
         return [system.decode(layout.unpack(search.state(number))) for number in numbers]
 
     states = [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
-    counts = {one.label: len({state[one.number] for state in states}) for one in shown_variables(model)}
-    largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
     remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
-    return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}; {remedy}"
+    return f"{most_varied(model, states)}; {remedy}"
+
+
+def most_varied(model: Model, states: Sequence[State], ignored: Collection[str] = ()) -> str:
+    shown = [one for one in shown_variables(model) if one.name not in ignored]
+    counts = {one.label: len({state[one.number] for state in states}) for one in shown}
+    largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
+    return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}"
 
 
 def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:

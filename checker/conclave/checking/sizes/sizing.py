@@ -78,8 +78,8 @@ _FIRST_SLOTS = 80
 """The explorer starts with shorter links if they would hold more messages than this in all. With many nodes, each
 further slot multiplies the states that it finds until a link that grows forever is full.
 """
-_ROOM_FOR_FAULTS = 2
-"""The elections that a stall causes add to its backlog. In seven models, links needed up to twice as much."""
+_ROOM_FOR_ELECTIONS = 20
+"""The elections that a stall causes add to its backlog. In eight models, links needed two to three times as much."""
 _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 _LINK_BITS = 63
@@ -256,7 +256,9 @@ class _SizeSearch:
         has_zones = uses_zones(self._request)
         capacities = _guess_capacities(model)
         for size, value in open_sizes(model).items():
-            needed = backlog.get(size.name, 0) * (_ROOM_FOR_FAULTS if has_zones else 1)
+            needed = backlog.get(size.name, 0)
+            if has_zones:
+                needed += min(2 * needed, max(needed, _ROOM_FOR_ELECTIONS))
             if size.name in _unsized_links(model) and needed > capacities.get(size.name, value):
                 capacities[size.name] = needed if has_zones else _round_up(model, size, needed)
         return resized(model, capacities) if capacities else model

@@ -61,14 +61,20 @@ def _assumptions_on_clock(model: Model, clock: Timing) -> Iterator[Assumption]:
         limit = outage_limit(model)
         text = f"a fault that ends with {' or '.join(clock.outages)} lasts at most {limit} (see {LONGEST_OUTAGE}=)"
         yield Assumption(AssumptionKind.LONGEST_OUTAGE, covered=limit, text=text)
-    if not clock.links:
-        return
+    if clock.links:
+        yield from assumptions_on_links(model)
+
+
+def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[Assumption]:
+    clock = timing_of(model)
     slow_links = model.parameters[SLOW_LINKS]
     latency = clock.latency * clock.resolution
     stall = clock.longest_stall * clock.resolution
 
     text = f"messages take at most {latency}" if latency else "messages arrive at once (latency=0)"
-    if slow_links:
+    if has_any_stall:
+        text += ", except on a slow link, which stalls for any time"
+    elif slow_links:
         text += f", except on a slow link, which stalls for up to {stall} (see {LONGEST_STALL}=)"
     if clock.pauses:
         text += f"; a node is paused or hung for up to {stall}"

@@ -1,10 +1,14 @@
-"""Takes random runs of the model's own Python, with random delays, and finds each of their moments in a stored zone."""
+"""Takes random runs of the model's own Python, with random delays, and finds each of their moments in a stored zone.
+
+The interpreter chooses the steps, and one valuation of the automaton follows. So the audit tests the compiled steps,
+the clocks, the reductions and the search together, though only on a sample.
+"""
 
 from collections.abc import Iterable
 from contextlib import suppress
 from itertools import chain
 from random import Random
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 
@@ -14,7 +18,7 @@ from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.concrete import ConcreteRun
-from conclave.engines.zones.kernels_locations import Edge
+from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Event, valuation_after
 from conclave.engines.zones.search import ZoneSearch, deadlines_of, first_valuation, initial_locations, matrix_of
@@ -27,8 +31,8 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.native.successors import Words
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.transitions.evaluate_expr import evaluate
+from conclave.semantics.transitions.system import CellState
 
-_STEPS_PER_RUN = 50
 _FAULT_CHANCE = 0.1
 
 
@@ -45,10 +49,11 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
     Raise ``AuditError`` if the automaton cannot follow it, or a predicate has another value in it.
     """
     random = Random(seed)
-    walk = _Walk(search, model, random.choice(initial_locations(search.space).tolist()), random)
+    kind = _FoldedWalk if search.space.automaton.is_folded else _Walk
+    walk = kind(search, model, random.choice(initial_locations(search.space).tolist()), random)
     # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
     with suppress(FullLink, NoConcreteRun, Undecided):
-        for _ in range(_STEPS_PER_RUN):
+        for _ in range(walk.length):
             walk.advance()
     return walk.visits
 
@@ -66,10 +71,13 @@ def audit_zones(search: ZoneSearch, walks: Iterable[list[Visit]]) -> None:
 class _Walk:
     """The interpreter chooses each step and delay, and a single valuation of the automaton follows it."""
 
+    length = 50
+
     def __init__(self, search: ZoneSearch, model: Model, start: int, random: Random) -> None:
         self._search = search
         self._space = search.space
         self._model = model
+        self._rules = {rule.name: rule for rule in model.rules}
         self._random = random
         self._run = ConcreteRun(search.space, model, start)
         self._location = search.space.record(Location, start)
@@ -79,10 +87,8 @@ class _Walk:
 
     def advance(self) -> None:
         run = self._run
-        has_faults = self._random.random() < _FAULT_CHANCE
-        rules = {rule.name: rule for rule in self._model.rules if has_faults or rule.kind is not RuleKind.FAULT}
-        steps = [*run.interpreter.steps(run.state, [*rules.values()])]
-        self._random.shuffle(steps)
+        rules = self._rules
+        steps = self._shuffled_steps()
         outcome = next(filter(None, (run.interpreter.perform(run.state, step) for step in steps)), None)
         if outcome is None:
             return
@@ -94,6 +100,13 @@ class _Walk:
         else:
             self._take(rules[outcome.step.rule], outcome.step)
         self._compare()
+
+    def _shuffled_steps(self) -> list[Step]:
+        has_faults = self._random.random() < _FAULT_CHANCE
+        rules = [rule for rule in self._model.rules if has_faults or rule.kind is not RuleKind.FAULT]
+        steps = [*self._run.interpreter.steps(self._run.state, rules)]
+        self._random.shuffle(steps)
+        return steps
 
     def _wait(self, ticks: int) -> None:
         self._ripen()
@@ -108,7 +121,8 @@ class _Walk:
         is_over = self._valuation == deadlines_of(self._space, int(self._location))
         for successor, label in enumerate(self._labels()):
             move = self._space.automaton.moves[label]
-            is_ripe = move.kind is Kind.RIPENING and is_over[first[slots.index(move.bounds[0].slot)]]
+            has_clock = move.kind is Kind.RIPENING and move.bounds
+            is_ripe = has_clock and is_over[first[slots.index(move.bounds[0].slot)]]
             if is_ripe and self._follow(successor, label):
                 self._ripen()
                 return
@@ -131,29 +145,44 @@ class _Walk:
         space = self._space
         if not space.kernels.apply_guard(space.fields, self._location, label, matrix_of(self._valuation)):
             return False
-        if self._labels().count(label) > 1:
-            raise Undecided("which width a gap has is left to ``engines/audit/gaps.py``")
         address = space.kernels.edge_of(space.fields, self._location, successor, self._search.fields.is_symmetric)
         edge = space.record(Edge, address)
+        if not self._is_meant(edge):
+            return False
         self._run.follow([Event(0, edge)])
         self._is_renamed |= edge.renaming != 0
         self._valuation = valuation_after(space, self._valuation, edge)
         self._location = space.record(Location, edge.target)
         return True
 
+    def _is_meant(self, edge: Edge) -> bool:
+        """Choose among the edges with one label."""
+        if self._labels().count(edge.label) > 1:
+            raise Undecided("which width a gap has is left to ``engines/audit/gaps.py``")
+        return True
+
+    def _stored(self) -> CellState:
+        native = self._space.native
+        return native.layout.unpack(self._space.array(self._location.state, native.words, np.uint64))
+
+    def _agrees(self, number: int, stored: Any, real: Any) -> bool:
+        return bool(stored == real)
+
     def _compare(self) -> None:
         space = self._space
         system = space.system
         run = self._run
-        state = space.array(self._location.state, space.native.words, np.uint64)
+        state = space.array(self._location.state, space.fields.words, np.uint64)
         self.visits.append(Visit(state, self._valuation.copy()))
 
-        stored = space.native.layout.unpack(state)
+        stored = self._stored()
         cells = run.cells
         if not self._is_renamed and not system.ignored:
             own = (cell for cell in system.cells if cell.variable not in space.automaton.timing.variables)
             for cell in own:
-                self._require(stored[cell.number] == cells[cell.number], f"{cell.name} has this value")
+                self._require(
+                    self._agrees(cell.number, stored[cell.number], cells[cell.number]), f"{cell.name} has this value"
+                )
 
         predicates = [one for one in (*system.predicates, *system.later_predicates) if one.name != TIME_LIMIT]
         for predicate in self._random.sample(predicates, min(len(predicates), 2)):
@@ -165,6 +194,43 @@ class _Walk:
     def _require(self, condition: bool, fact: str) -> None:
         if not condition:
             raise AuditError(f"after {self._run.trace()!r}, {fact} in the model's Python, but not in its zones")
+
+
+class _FoldedWalk(_Walk):
+    """Stalls a link soon and for long, since few runs would fold one by chance."""
+
+    length = 100
+
+    def _shuffled_steps(self) -> list[Step]:
+        run = self._run
+        timing = timing_of(self._model)
+        steps = super()._shuffled_steps()
+        clocks = self._space.automaton.clocks
+        is_stalled, stalls_left = evaluate([clocks.is_stalled, clocks.stalls_left], self._stored())
+        has_marks = bool(self.visits) and self.visits[-1].state[self._space.native.words :].any()
+        may_go_free = self._random.random() < _FAULT_CHANCE and (has_marks or not is_stalled)
+        if may_go_free or not (stalls_left or is_stalled):
+            return steps
+        stalls = run.interpreter.steps(run.state, [rule for rule in self._model.rules if timing.stalled_by(rule)])
+        return [*stalls, *sorted(steps, key=lambda step: self._rules[step.rule].network is not None)]
+
+    def _is_meant(self, edge: Edge) -> bool:
+        queue = self._space.automaton.moves[edge.label].block.queue
+        if queue is None:
+            return True
+        kept = self._stored()[queue]
+        real = self._run.cells[queue]
+        head = real[0]
+        folded = self._space.record(FoldedEdge, int(edge))
+        if kept[0] != head or kept.count(head) == 1 < real.count(head):
+            return folded.repeats != 0 and folded.message == head
+        return folded.repeats == 0
+
+    def _agrees(self, number: int, stored: Any, real: Any) -> bool:
+        """A folded link has the last copies of the real one, in their order."""
+        if any(link.queue == number for link in self._space.automaton.clocks.links):
+            return [*dict.fromkeys(reversed(stored))] == [*dict.fromkeys(reversed(real))]
+        return super()._agrees(number, stored, real)
 
 
 def _is_of_rule(move: Move, rule: Rule) -> bool:

@@ -55,13 +55,17 @@ class Move(NamedTuple):
 
 
 class Automaton:
-    """``control`` is the compiled control copy. ``system`` has an instance for each move, whose index is its label."""
+    """``control`` is the compiled control copy. ``system`` has an instance for each move, whose index is its label.
 
-    def __init__(self, control: TransitionSystem) -> None:
+    is_folded: a stall has no clock, and may last for any time; see ``folding.py``.
+    """
+
+    def __init__(self, control: TransitionSystem, is_folded: bool = False) -> None:
         terms = self._terms = control.terms
         self.control = control
         self.timing = timing_of(control.model)
-        self.clocks = Clocks(control)
+        self.is_folded = is_folded
+        self.clocks = Clocks(control, has_stall_clock=not is_folded)
         self._ended_by_step: set[Slot] = set()
         moves = (*self._steps(), *self._cut_off_steps(), *self._passing_time())
         possible = (move for move in moves if terms.or_(move.instance.guard, move.instance.error) is not terms.false)
@@ -184,4 +188,8 @@ class Automaton:
             if slot in self.clocks.links.values():
                 bounds += (self._not_due(other) for other in slots if other is not slot)
             yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, *bounds)
+        for cell, stall in self.clocks.stalls.items() if self.is_folded else ():
+            # While a message is overdue, its receipt ends the stall.
+            may_end = terms.and_(terms.truth(self.clocks.cells[cell]), terms.not_(stall.binds))
+            yield self._move(Kind.RIPENING, tick, may_end, {**stall.ripened})
         yield self._move(Kind.IDLING, tick, terms.and_(*(terms.not_(terms.truth(slot.count)) for slot in slots)), {})

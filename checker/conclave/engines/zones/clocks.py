@@ -62,10 +62,11 @@ class LinkCells:
 class Clocks:
     """``slots`` begins with that of an outage. ``settled`` clears the marks of the last step."""
 
-    def __init__(self, system: TransitionSystem) -> None:
+    def __init__(self, system: TransitionSystem, has_stall_clock: bool = True) -> None:
         assert system.deadlines is not None
         terms = self._terms = system.terms
         self._system = system
+        self._has_stall_clock = has_stall_clock
         self._timing = timing_of(system.model)
         self._receivable = system.deadlines.receivable
         self.cells = cells_of(terms, system)
@@ -82,6 +83,8 @@ class Clocks:
         links = [link for link in self._link_cells() if link.queue not in system.constants]
         self.links = {link: self._link_slot(link, links) for link in links}
         self.stalls = {link.stall: self._stall_slot(link) for link in links if link.stall not in system.constants}
+
+        self.is_stalled = terms.or_(*(terms.truth(self.cells[cell]) for cell in self.stalls))
 
         is_owed = terms.false
         if has_leaders(system.model):
@@ -173,7 +176,7 @@ class Clocks:
         is_only_stall = self._system.model.parameters[SLOW_LINKS] == 1  # else another one may take over
         return Slot(
             cell=link.stall,
-            count=is_stalled,
+            count=is_stalled if self._has_stall_clock else terms.false,
             kept=self._has_mark(link.stall, KEPT),
             shortest=self._while_links_can_stall(self._timing.longest_stall),
             longest=terms.int(self._timing.longest_stall),

@@ -154,6 +154,8 @@ class ConcreteRun:
 
 def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
     """Raise ``FullLink`` if the obsolete messages do not fit."""
+    if space.automaton.is_folded:
+        raise Undecided("a path over folded links need not be a run")
     run = ConcreteRun(space, model, schedule.start)
     run.follow(schedule.prefix)
     if schedule.loop:

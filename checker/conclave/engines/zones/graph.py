@@ -16,7 +16,7 @@ from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, In
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.clocks import Slot
-from conclave.engines.zones.kernels_locations import Edge
+from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.kernels_search import Zone
 from conclave.engines.zones.search import BATCH, ZoneSearch, initial_locations
@@ -78,10 +78,18 @@ class ZoneGraph:
 
     def components(self, vertices: BoolArray, labels: BoolArray) -> "Components":
         labels = labels & self.space.labels_of(lambda move: move.has_target)
-        part = self.graph.part(vertices, labels)
+        found = self._components(self.graph.part(vertices, labels), vertices, self.graph.labeled(labels))
+        # A link has only as many further copies of a message as it has folded.
+        while self.space.automaton.is_folded and (is_endless := found.repeats_without_folding()).any():
+            is_kept = np.zeros(self.graph.transitions, np.bool_)
+            is_kept[found.inner[~is_endless]] = True
+            found = self._components(self.graph.restricted(is_kept), vertices, is_kept)
+        return found
+
+    def _components(self, part: Graph, vertices: BoolArray, transitions: BoolArray) -> "Components":
         component = find_sccs(part.offsets, part.targets, vertices.astype(np.int32) - 1, np.flatnonzero(vertices))[0]
         is_inner = vertices[self.sources] & (component[self.sources] == component[self.graph.targets])
-        return Components(self, component, np.flatnonzero(is_inner & self.graph.labeled(labels)))
+        return Components(self, component, np.flatnonzero(is_inner & transitions))
 
     def kept_clocks(self, transitions: Int64Array) -> Int64Array:
         """Return the bits of the clocks with deadlines that go on. If one always does, time cannot grow forever."""
@@ -122,6 +130,14 @@ class Components:
 
     def with_vertex(self, vertices: BoolArray) -> "Components":
         return self.with_transition(vertices[self.zones.sources[self.inner]])
+
+    def repeats_without_folding(self) -> BoolArray:
+        """Return the inner transitions that take a further copy of a message which their component never folds."""
+        space = self.zones.space
+        edges = self.zones.edges[self.inner]
+        folds = np.zeros(self._component.size, np.int64)
+        np.bitwise_or.at(folds, self._of_inner, space.column(FoldedEdge.folds, edges))
+        return np.asarray(space.column(FoldedEdge.repeats, edges) & ~folds[self._of_inner] != 0)
 
     def without_lasting(self, bits: NDArray[Any]) -> "Components":
         """Keep those in which no bit is set on all inner transitions."""

@@ -8,12 +8,18 @@ from __future__ import annotations
 
 from conclave.engines.search.memory.kernels_query import copy_words
 from conclave.engines.search.symmetry.kernels_symmetry import compare
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location, close_matrix, constrain
+from conclave.engines.zones.kernels_folding import (
+    Folding,
+    add_further_copies,
+    bit_of_message,
+    count_dropped,
+    fold_links,
+)
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location, close_matrix, constrain
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, Word, Words, export, inline, kernel
 from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, folded_multiply, load
 
-MAX_CLOCKS = 128
 BUCKETS = 1 << 19
 PER_SLOT = 4  # the length of ``Slot.description``
 
@@ -31,7 +37,9 @@ class Space(Struct):
     settle: int
     find_keys: int
 
-    words: int
+    step_words: int
+    words: int  # of a location, with the marks of folded links
+    folding: Folding  # 0 if the links are exact
     slots: int
     kinds: int  # zeros, for ``step``
     needs_time: Bytes  # by label
@@ -58,6 +66,7 @@ class Space(Struct):
     description: Longs
     expanded: int  # the location to which ``successors`` belong
     successors: int
+    first_further: int  # the first of them that receives a further copy
     labels: Ints
     kept: Longs
     images: int  # by renaming: a state
@@ -75,6 +84,12 @@ class Edge(Struct):
     renaming: int
     kept: Word  # the first slots with deadlines whose oldest clock goes on
     releases: int  # whether time stops waiting for a clock that goes on
+
+
+class FoldedEdge(Edge):
+    folds: Word  # the bits of the messages that lose a copy
+    repeats: Word  # the bit of the further copy that it receives, if any
+    message: Word  # that copy
 
 
 @inline
@@ -213,7 +228,11 @@ def add_stabilizer(space: Space, location: Location) -> None:
 @kernel
 def write_successors(space: Space, location: Location) -> int:
     space.expanded = int(location)
-    return call_step(space.step, location.state, space.successors, int(space.labels), 0, space.kinds)
+    count = call_step(space.step, location.state, space.successors, int(space.labels), 0, space.kinds)
+    space.first_further = count
+    if count < 0 or int(space.folding) == 0:
+        return count
+    return add_further_copies(space.folding, Words(location.state), space.successors, space.labels, count)
 
 
 @export
@@ -250,17 +269,34 @@ def apply_guard(space: Space, location: Location, label: int, matrix: Ints) -> i
     return 1
 
 
+@kernel
+def folded_edge(space: Space, source: Location, successor: int) -> int:
+    """Settle and fold the successor in ``images``."""
+    folding = space.folding
+    edge = FoldedEdge(allocate(space, FoldedEdge.bytes))
+    count_dropped(folding, Words(source.state), Words(space.images))
+    call_check(space.settle, space.images, int(space.kept))
+    edge.folds = fold_links(folding, Words(source.state), Words(space.images))
+    if successor >= space.first_further:
+        edge.message = folding.repeated[successor]
+        edge.repeats = bit_of_message(folding.link_of[source.labels[successor]], edge.message)
+    return int(edge)
+
+
 @export
 def edge_of(space: Space, source: Location, successor: int, is_symmetric: int) -> int:
     place = 2 * successor + is_symmetric
     if source.edges[place] == 0:
         if space.expanded != int(source):
             write_successors(space, source)
-        copy_words(space.successors + 8 * space.words * successor, space.images, space.words)
-        call_check(space.settle, space.images, int(space.kept))
+        copy_words(space.successors + 8 * space.step_words * successor, space.images, space.step_words)
+        if int(space.folding) == 0:
+            edge = Edge(allocate(space, Edge.bytes))
+            call_check(space.settle, space.images, int(space.kept))
+        else:
+            edge = Edge(folded_edge(space, source, successor))
         least = least_renaming(space)
 
-        edge = Edge(allocate(space, Edge.bytes))
         edge.source = source
         edge.label = source.labels[successor]
         edge.renaming = least * is_symmetric
@@ -283,16 +319,21 @@ def add_origins(space: Space, edge: Edge) -> None:
         oldest = source.first[old_slot]
         end = source.first[old_slot + 1]
         first = target.first[slot]
-        kept = min(space.kept[old_slot], target.first[slot + 1] - first)
-        if oldest == end or kept == 0:
+        kept = space.kept[old_slot]
+        if oldest == end or kept == 0 or first == target.first[slot + 1]:
             continue
+        clock = first
         for k in range(kept):
-            edge.origins[first + k] = max(end - kept + k, oldest)  # a duplicate is as old as the head
+            is_folded = int(space.folding) != 0 and space.folding.is_folded[slot * MAX_CLOCKS + k] != 0
+            if not is_folded and clock < target.first[slot + 1]:
+                edge.origins[clock] = max(end - kept + k, oldest)  # a duplicate is as old as the head
+                clock += 1
         # The messages before a lost or doubled one keep their places.
         for k in range(min(kept, end - oldest) - space.behind[edge.label]):
             edge.origins[first + k] = oldest + k
         edge.releases |= source.binds[oldest] & ~target.binds[first]
-        if kept == end - oldest and slot == old_slot and slot < 64 and target.longest[first] != UNBOUNDED:
+        goes_on = kept == end - oldest and edge.origins[first] == oldest
+        if goes_on and slot == old_slot and slot < 64 and target.longest[first] != UNBOUNDED:
             edge.kept |= Word(1) << Word(slot)
 
 

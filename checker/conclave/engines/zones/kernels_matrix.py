@@ -19,6 +19,7 @@ from conclave.semantics.native.kernels.kernel_machine import (
 )
 
 UNBOUNDED = (1 << 31) - 1
+MAX_CLOCKS = 128
 
 
 class Location(Struct):

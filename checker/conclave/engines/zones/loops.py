@@ -16,6 +16,7 @@ from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.zones.automaton import Kind, Move
 from conclave.engines.zones.graph import Components, ZoneGraph
 from conclave.engines.zones.kernels_locations import Edge
+from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Schedule, schedule_loop
 from conclave.engines.zones.search import ZoneSearch
 from conclave.engines.zones.space import Undecided
@@ -38,7 +39,10 @@ class LoopQuery:
 
     def suspects(self, zones: ZoneGraph, vertices: BoolArray | None = None) -> Components:
         """Return components such that each of these runs that stays among the vertices ends in one."""
-        found = zones.components(np.ones_like(zones.is_urgent) if vertices is None else vertices, self.labels)
+        vertices = np.ones_like(zones.is_urgent) if vertices is None else vertices
+        if zones.space.automaton.is_folded:  # each stall ends, though it has no clock
+            vertices = vertices & ~zones.values([zones.space.automaton.clocks.is_stalled])[0]
+        found = zones.components(vertices, self.labels)
         found = found.without_lasting(zones.kept_clocks(found.inner))
         if self.is_fair:
             found = found.without_lasting(zones.neglected_groups(found.inner))
@@ -140,6 +144,8 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     space = zones.space
     instant = space.labels_of(_may_recur_at_once)
     cycles = zones.components(np.ones_like(zones.is_urgent), instant)
+    if space.automaton.is_folded and cycles.with_vertex(_has_marks(zones)):  # a further copy may be what is due
+        return True
     urgent = zones.components(cycles.vertices & zones.is_urgent, instant)
     repairs = fairness_for_starvation(space.system.model)  # a fault may outlast any instant
     needs_no_time = space.labels_of(lambda move: move.rule.expiry is None and move.rule.name not in repairs)
@@ -148,6 +154,12 @@ def may_stop_time(zones: ZoneGraph) -> bool:
         if found:
             return True
     return False
+
+
+def _has_marks(zones: ZoneGraph) -> BoolArray:
+    space = zones.space
+    states = space.column(Location.state, zones.locations)
+    return np.asarray(space.read(states[:, None] + 8 * np.arange(space.native.words, space.fields.words)).any(axis=1))
 
 
 def _may_recur_at_once(move: Move) -> bool:

@@ -11,8 +11,8 @@ from conclave.base.deadline import check_deadlines
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind
-from conclave.engines.zones.kernels_locations import FAILED, FULL, MAX_CLOCKS, TOO_MANY_CLOCKS
-from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
+from conclave.engines.zones.kernels_locations import FAILED, FULL, TOO_MANY_CLOCKS
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import FAIL, FOLLOW, LEVELS, NOTE, SKIP, ZoneSet
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.semantics.transitions.evaluate_expr import evaluate
@@ -125,6 +125,7 @@ def initial_locations(space: ZoneSpace) -> Int64Array:
         check_deadlines()
         marks = dict(zip(settled, evaluate([*settled.values()], cells), strict=True))
         state = layout.pack(tuple(marks.get(number, value) for number, value in enumerate(cells)))
+        state = np.pad(state, (0, space.fields.words - state.size))
         addresses.append(space.kernels.location_of(space.fields, state))
         if space.fields.obstacle == FULL:
             raise MemoryError

@@ -14,8 +14,9 @@ from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.search.symmetry.native_symmetry import add_keys, add_renaming
 from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.automaton import Automaton, Kind, Move
-from conclave.engines.zones.kernels_locations import BUCKETS, MAX_CLOCKS, Space
-from conclave.engines.zones.kernels_matrix import Location
+from conclave.engines.zones.folding import FoldedLinks
+from conclave.engines.zones.kernels_locations import BUCKETS, Space
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, Location
 from conclave.engines.zones.symmetry import Renamed
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.semantics.native.changes import changed_words
@@ -51,6 +52,8 @@ class ZoneSpace:
         self.renamings = renamings
         self.system = native.system
         self.native = native
+        self._folded = FoldedLinks(automaton, native) if automaton.is_folded else None
+        self._words = native.words + automaton.is_folded * len(automaton.clocks.links)
         self.kernels = load_kernels()
         self.groups = np.array([*self._fairness_groups()], np.uint64)
 
@@ -65,7 +68,9 @@ class ZoneSpace:
             settle=self._code.address("settle"),
             find_keys=self._code.address("keys"),
             nodes=renamings[0].old_nodes.size,
-            words=self.native.words,
+            step_words=native.words,
+            words=self._words,
+            folding=0 if self._folded is None else self._folded.fields,
             slots=len(automaton.clocks.slots),
             renamings=len(renamings),
             free=self._base,
@@ -125,8 +130,8 @@ class ZoneSpace:
         return (bits.get(keys.get(label), 0) for label in range(len(self.automaton.moves)))
 
     def _scratch(self) -> dict[str, NDArray[Any]]:
-        words = self.native.words
-        fanout = self.native.fanout + 1
+        words = self._words
+        fanout = self.native.fanout + 1 if self._folded is None else self._folded.successors
         return {
             "buckets": reserve(BUCKETS, np.int64),
             "locations": reserve(self.max_locations, np.int64),

@@ -82,6 +82,8 @@ class Request:
     """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
     on_partial_result: Callable[[Run], None] | None = None
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
+    on_easier_answer: Callable[[str], None] | None = None
+    """Receives a line for each easier scope that has an answer while the check goes on."""
     is_bounded: bool = False
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
     wider: int = 1
@@ -102,6 +104,8 @@ class Request:
     """The numbers that the explorer saturates. They belong to this very model and these properties."""
     prefers_zones: bool | None = None
     """Whether the explorer searches durations by zones where it can, or by ticks. By default, their length decides."""
+    folds_links: bool = False
+    """Whether zones are to prove the properties for a stall of any length. They then refute nothing."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     has_passed_plain_run: bool = False

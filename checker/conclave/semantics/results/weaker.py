@@ -1,26 +1,47 @@
-"""What an unknown verdict says of configurations with fewer nodes or faults."""
+"""What a check says of easier scopes, which have shorter stalls, or fewer nodes or faults."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
+
+from conclave.base.exact import Time
+from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 
 
 class WeakerAnswer(NamedTuple):
     """parameters: those that differ from the user's. qualifier: as in a verdict."""
 
-    parameters: dict[str, int]
+    parameters: dict[str, Time]
     holds: bool
     qualifier: str
 
+    @property
+    def assignments(self) -> str:
+        return _assignments(self.parameters)
+
 
 def describe_weaker(answers: Sequence[WeakerAnswer]) -> str:
-    """Return text such as "holds with slow_links=0, and with n=4 (up to term 12)"."""
+    """Return text such as "holds with crashes=1, and with n=4 (up to term 12)"."""
     groups: dict[tuple[bool, str], list[str]] = {}
     for answer in answers:
-        assignments = " ".join(f"{name}={value}" for name, value in answer.parameters.items())
-        groups.setdefault((answer.holds, answer.qualifier), []).append(f"with {assignments}")
+        scopes = groups.setdefault((answer.holds, answer.qualifier), [])
+        if answer.holds and LONGEST_STALL in answer.parameters:
+            scopes.append(describe_scope({SLOW_LINKS: 0}))
+        scopes.append(describe_scope(answer.parameters))
 
     clauses = []
     for (holds, qualifier), configurations in groups.items():
         clause = f"{'holds' if holds else 'violated'} {', and '.join(configurations)}"
         clauses.append(f"{clause} ({qualifier})" if qualifier else clause)
     return "; ".join(clauses)
+
+
+def describe_scope(parameters: Mapping[str, Time]) -> str:
+    if parameters == {SLOW_LINKS: 0}:
+        return "without stalls"
+    if LONGEST_STALL in parameters:
+        return f"for stalls up to {parameters[LONGEST_STALL]}"
+    return f"with {_assignments(parameters)}"
+
+
+def _assignments(parameters: Mapping[str, Time]) -> str:
+    return " ".join(f"{name}={value}" for name, value in parameters.items())

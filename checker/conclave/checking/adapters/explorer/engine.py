@@ -104,9 +104,9 @@ class ExplorerEngine(Engine):
         if not uses_zones(request):
             return self._check_states(request)
 
-        from conclave.checking.adapters.explorer.zones.check import check_with_zones
+        from conclave.checking.adapters.explorer.zones.check import check_folded, check_with_zones
 
-        return check_with_zones(request, self._check_states)
+        return check_folded(request) if request.folds_links else check_with_zones(request, self._check_states)
 
     def _check_states(self, request: Request) -> Run:
         from conclave.checking.adapters.explorer.tiers import check_in_tiers

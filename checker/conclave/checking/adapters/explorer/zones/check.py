@@ -12,7 +12,7 @@ from functools import partial
 
 import numpy as np
 
-from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.base.thresholds import threshold
@@ -25,6 +25,7 @@ from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.hints.lints import reading_notes
+from conclave.checking.sizes.growth_text import most_varied
 from conclave.checking.verdicts.states import inapplicable_properties, never_enabled_notes
 from conclave.checking.verdicts.trivial_models import mark_empty_uniqueness
 from conclave.engines.liveness.graph.csr import BoolArray
@@ -35,6 +36,7 @@ from conclave.engines.search.symmetry.symmetry_reduction import node_domain
 from conclave.engines.zones.audit import audit_zones, random_walk
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.concrete import run_of
+from conclave.engines.zones.folding import CAPACITY, can_fold
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.schedule import Event, schedule_to, stay_in
@@ -42,6 +44,7 @@ from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided, ZoneSpace
 from conclave.engines.zones.symmetry import Renamed, find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
+from conclave.language.data.sizes import resized
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.language.rules import RuleKind
@@ -77,6 +80,8 @@ _MANY_ZONES = 30_000
 """Finding so many takes about as long as the proofs of symmetry and of obsolete messages."""
 _SAMPLES = 8
 """The locations on which a symmetry is tested. More take longer than a proof that fails."""
+_SAMPLED_VALUES = 300
+"""The locations in which an unknown counts the values of each variable. They take about 0.2 s."""
 _ZONES_PER_AUDIT = 10_000
 _AUDITS = range(2, 20)
 """The number of random runs. Each takes about as long as a few thousand zones."""
@@ -110,6 +115,16 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     return replace(result, verdicts=tuple(verdicts), interrupted=found.interrupted)
 
 
+def check_folded(request: Request) -> Run:
+    """Prove properties for a stall of any length. The failover time is only an upper bound, and nothing is refuted."""
+    model = resized(request.model, dict.fromkeys(request.model.networks, CAPACITY))
+    try:
+        with Background.of(request) as background:
+            return _FoldedCheck(replace(request, model=model, asks_about_starvation=True), background).run()
+    except Undecided as problem:
+        return all_unknown(request, EXPLORER, Stop(Cause.INCONCLUSIVE, str(problem)))
+
+
 def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
     """Return the properties that a bound leaves unknown, unless the copy without bounds will be asked."""
     names = [verdict.property for verdict in result.verdicts if Safeguard.NO_PROGRESS in verdict.safeguards]
@@ -123,18 +138,22 @@ def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
 class _ZoneCheck:
     """The findings are attributes, so that they survive the end of the time."""
 
+    is_folded = False
+
     def __init__(self, request: Request, background: Background) -> None:
         self._request = request
         self._background = background
         self._states = request.selection.states
         control = compile_for_search(replace(request, model=control_copy(request.model)), self._states)
         self._model = request.gaps.real if request.gaps else with_dead_counters_of(control.model, request.model)
-        self._automaton = Automaton(control)
+        self._automaton = Automaton(control, self.is_folded)
         self._in_passing = lasting_recovery(request)
         self._lasting_leader: Verdict | None = None
         self._conditions = Conditions(control, [*request.selection.temporal, *self._in_passing])
         self._left_out = inapplicable_properties(self._states, control)
         self._started = request.deadline.elapsed
+        if self.is_folded and not can_fold(self._automaton):
+            raise Undecided("the links do not fold")
 
         self._verdicts: dict[str, Verdict] = {}
         self.undecided: list[str] = []
@@ -155,12 +174,15 @@ class _ZoneCheck:
                     self._decide()
         except FullLink as error:  # the caller asks again with longer links
             stop = self._fail(error.trace)
-        except GaveUp as problem:
-            cause = Cause.TIME if request.deadline.remaining == 0 else problem.cause
+        except (GaveUp, KeyboardInterrupt) as problem:
+            cause = problem.cause if isinstance(problem, GaveUp) else Cause.INTERRUPT
+            if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+                cause = Cause.TIME
+                cancel_alarm()
             ending = "out of time" if cause is Cause.TIME else "interrupted"
-            stop = stop_with_remedy(cause, f"{ending} after {self._count}", SMALLER)
+            stop = stop_with_remedy(cause, f"{ending} after {self._count}{self._most_varied()}", SMALLER)
         except MemoryError:
-            stop = stop_with_remedy(Cause.MEMORY, f"out of memory after {self._count}", SMALLER)
+            stop = stop_with_remedy(Cause.MEMORY, f"out of memory after {self._count}{self._most_varied()}", SMALLER)
         return self._result(stop)
 
     # The search.
@@ -304,7 +326,8 @@ class _ZoneCheck:
         if is_large and any(prop.function is recovery for prop, _ in request.selection.temporal):
             runs.figure.start(self._background, self._model)
         with activity(AUDIT):
-            count = _AUDITS[min(zones.zones.size // _ZONES_PER_AUDIT, len(_AUDITS) - 1)]
+            zones_per_run = _ZONES_PER_AUDIT * (4 if self.is_folded else 1)  # its runs are longer, and have long links
+            count = _AUDITS[min(zones.zones.size // zones_per_run, len(_AUDITS) - 1)]
             audit_zones(self._search, self._walks.results(count))
         if request.gaps is not None:
             from conclave.engines.audit.gaps import audit_gaps
@@ -361,6 +384,16 @@ class _ZoneCheck:
     @property
     def _count(self) -> str:
         return plural(self._search.fields.stored, "zone")
+
+    def _most_varied(self) -> str:
+        space = self._space
+        count = space.fields.count
+        if count < _SAMPLED_VALUES or self._request.is_follow_up:
+            return ""
+        numbers = range(0, count, count // _SAMPLED_VALUES)
+        states = [space.system.decode(space.native.layout.unpack(space.state_of(number))) for number in numbers]
+        model = space.system.model
+        return f"; {most_varied(model, states, model.networks)}"  # a stalled link always has the most
 
     @property
     def _builder(self) -> VerdictBuilder:
@@ -419,6 +452,18 @@ class _ZoneCheck:
             initial=len(self._space.native.initial),
             has_zones=True,
         )
+
+
+class _FoldedCheck(_ZoneCheck):
+    """Takes no reduction, since these know nothing of the marks of a folded link."""
+
+    is_folded = True
+
+    def _reduce(self, samples: SampledStates | None = None) -> bool:
+        return False
+
+    def _violation(self, prop: Property, location: int) -> Verdict:
+        return self._builder.unknown(prop, Stop(Cause.INCONCLUSIVE, "a path over folded links violates it"))
 
 
 def _in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:

@@ -85,8 +85,6 @@ def _has_backlog(zones: ZoneGraph) -> BoolArray:
 
 def _has_temporary_fault(zones: ZoneGraph) -> BoolArray:
     space = zones.space
-    clocks = space.automaton.clocks
-    terms = space.system.terms
-    (is_stalled,) = zones.values([terms.or_(*(terms.truth(clocks.cells[link.stall]) for link in clocks.links))])
+    (is_stalled,) = zones.values([space.automaton.clocks.is_stalled])
     repairs = space.labels_of(lambda m: m.kind is Kind.STEP and m.rule.is_fair and belongs_to_environment(m.rule))
     return is_stalled | zones.enabling(repairs)

@@ -27,6 +27,8 @@ from conclave.semantics.results.outage import Failover
 from conclave.semantics.traces.trace import Trace
 
 _MAX_OUTAGE = UNBOUNDED // 2
+_FOLDED_OUTAGE = 4
+"""Times the sum of all timeouts."""
 
 
 class Outages:
@@ -66,6 +68,13 @@ class Outages:
             return Failover(None, is_exact, has_forced_ties=True)
         worst = self._longest_run(search) if longest else None
         return Failover(longest * timing.resolution, is_exact, worst, excludes_ties)
+
+    def upper_bound(self) -> Failover:
+        """With folded links, a backlog may last for any time, so the search needs a limit."""
+        timing = self._space.automaton.timing
+        limit = min(_FOLDED_OUTAGE * sum(timing.waits.values()), _MAX_OUTAGE)
+        longest = self._search(self.untied, limit).fields.longest_outage
+        return Failover(longest * timing.resolution if longest < limit else None)
 
     def have_forced_ties(self, longest: int) -> bool:
         """Return whether an outage gets, without a tie, to a moment from which it needs longer than this to end."""

@@ -111,7 +111,8 @@ class ZoneRuns:
         self._ties = space.labels_of(lambda move: move.rule.is_clocked_tie)
         outages = self._outages = Outages(zones, model)
         is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon
-        self.figure = Ahead(_FAILOVER, lambda _: outages.failover(is_exact))
+        is_folded = space.automaton.is_folded
+        self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
 
         occasions = (elected, has_equal_terms) if has_leaders(model) else ()
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]

@@ -6,10 +6,11 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
+from conclave.checking.asking.background import Background
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
-from conclave.checking.further import weaker
 from conclave.checking.run_engine import run_engine
+from conclave.checking.scopes import easier
 from conclave.command.as_json import verdict_as_dict
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -37,7 +38,7 @@ class Slips(Model):
 
 @pytest.fixture(autouse=True)
 def patience(monkeypatch):
-    monkeypatch.setattr(weaker, "_SECONDS_AFTERWARDS", 600)
+    monkeypatch.setattr(easier, "SECONDS_AFTERWARDS", 600)
 
 
 def checked(claim, fits, seconds=None, members="", engine="explorer"):
@@ -76,14 +77,14 @@ def test_a_violation_counts_only_if_it_replays(claim):
 
 
 def test_they_are_asked_beside_a_hopeless_search(monkeypatch):
-    monkeypatch.setattr(weaker, "_SHARE_IF_HOPELESS", 0)
+    monkeypatch.setattr(easier, "_SHARE_IF_HOPELESS", 0)
     verdict = checked("self.slipped < 3", lambda n, slips: n < 5, seconds=1000).verdict("claim")
     assert describe_weaker(verdict.weaker) == "holds with n=4"
 
 
 def test_none_is_asked_if_the_check_ends_in_time(monkeypatch):
-    monkeypatch.setattr(weaker, "_FORK_SECONDS", 1000)
-    monkeypatch.delattr(weaker, "Process")
+    monkeypatch.setattr(easier, "FORK_SECONDS", 1000)
+    monkeypatch.delattr(Background, "fork")
     assert checked("self.slipped < 3", lambda n, slips: True, seconds=1000).holds
 
 

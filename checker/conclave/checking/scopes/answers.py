@@ -1,0 +1,135 @@
+"""What the answers in easier scopes mean for the user's question.
+
+A run counts once it is one of the user's model. A proof counts if its scope is enough, or if it covers any stall. Any
+other answer only accompanies an *unknown*.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+
+from conclave.base.deadline import Cause
+from conclave.checking.asking.unknown import SMALLER
+from conclave.checking.decision import has_run
+from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
+from conclave.checking.scopes.sequence import EasierScope, is_within
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
+from conclave.semantics.results.election_properties import MAIN_PROPERTIES
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.weaker import WeakerAnswer, describe_scope
+from conclave.semantics.traces.starved_timeouts import describe_starvation
+from conclave.semantics.traces.trace_text import join_with_and
+
+
+@dataclass
+class Answers:
+    """runs, proofs: by property. widest: the last result with such a proof, which says what the proofs cover."""
+
+    runs: dict[str, Verdict] = field(default_factory=dict)
+    proofs: dict[str, Verdict] = field(default_factory=dict)
+    weaker: dict[str, list[WeakerAnswer]] = field(default_factory=dict)
+    widest: Run | None = None
+
+    def add_run(self, verdict: Verdict) -> None:
+        """Keep a verdict of the user's model, if it has a run that no further question can take back."""
+        if has_run(verdict) and verdict.overflow is None and not describe_starvation(verdict.trace):
+            self.runs.setdefault(verdict.property, verdict)
+
+    def add(self, request: Request, scope: EasierScope, found: Run) -> None:
+        for verdict in (verdict for verdict in found.verdicts if verdict.outcome is not Outcome.UNKNOWN):
+            if verdict.outcome is not Outcome.MODEL_ERROR:
+                self.weaker.setdefault(verdict.property, []).insert(0, _weaker_answer(scope, verdict))
+            if scope.stall is None:
+                if verdict.outcome is Outcome.VIOLATED and has_run(verdict) and verdict.property not in self.runs:
+                    self._add_replayed(request, found, verdict)
+            elif has_run(verdict):  # a longer stall may allow a shorter one
+                self.add_run(replace(verdict, is_shortest=False))
+            elif scope.is_enough or not _names_stall(verdict):
+                self.proofs[verdict.property] = verdict
+                self.widest = found
+
+    def _add_replayed(self, request: Request, result: Run, violation: Verdict) -> None:
+        from conclave.checking.saved.replaying import replay_saved
+        from conclave.checking.saved.saved_run import save
+
+        found = replay_saved(request.model, save(result, violation), request.is_bounded).verdict
+        if found is not None and found.outcome is Outcome.VIOLATED:
+            self.add_run(found)
+
+    def include(self, other: "Answers") -> None:
+        self.runs = other.runs | self.runs
+        self.proofs |= other.proofs
+        self.widest = self.widest if other.widest is None else other.widest
+        for name, answers in other.weaker.items():
+            self.weaker[name] = [*answers, *self.weaker.get(name, ())]
+
+    @property
+    def answered(self) -> set[str]:
+        return {*self.runs, *self.proofs}
+
+    @property
+    def settled(self) -> set[str]:
+        """The properties about which a longer stall would tell nothing."""
+        proofs = (one for one in self.proofs.values() if one.failover is None or one.failover.is_exact)
+        return {*self.runs, *(proof.property for proof in proofs if not _names_stall(proof))}
+
+    def evidence(self, result: Run) -> Iterator[Evidence]:
+        """Fill in what the user's question has had no time or memory for."""
+        unknown = [verdict for verdict in result.verdicts if _was_cut_short(verdict, result)]
+        proofs = [self.proofs[one.property] for one in unknown if one.property in self.proofs]
+        if self.widest is not None and proofs and not any(verdict.is_proof for verdict in result.verdicts):
+            yield CoveredBy(self.widest)
+        yield from (Answer(self.runs[one.property], Carries.RUNS) for one in unknown if one.property in self.runs)
+        yield from (Widened(proof, 1, is_demanded=True) for proof in proofs)
+
+        tried = max((some[0] for some in self.weaker.values()), key=lambda answer: answer.holds, default=None)
+        for verdict in unknown:
+            answers = self.weaker.get(verdict.property, [])
+            strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
+            remedy = SMALLER if tried is None else f"give {tried.assignments}, which has an answer"
+            yield Weaker(verdict.property, strongest, verdict.reason.replace(SMALLER, remedy))
+
+
+def describe_answers(scope: EasierScope, verdicts: Sequence[Verdict]) -> str:
+    """Return a line on what an easier scope has decided, or "". It names a minor property only if that fails."""
+    shown = [verdict for verdict in verdicts if verdict.property in MAIN_PROPERTIES] or verdicts
+    clauses = [f"{one.property} is violated" for one in verdicts if one.outcome is Outcome.VIOLATED]
+    clauses += ["a model error" for one in verdicts if one.outcome is Outcome.MODEL_ERROR][:1]
+    holding: dict[str, list[str]] = {}
+    for verdict in (verdict for verdict in shown if verdict.outcome is Outcome.HOLDS):
+        limits = [cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL]
+        holding.setdefault(f" {describe_cutoffs(limits)}" if limits else "", []).append(verdict.property)
+    clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
+    clauses += [f"longest time without a leader: {one.failover}" for one in shown if one.failover is not None]
+    return f"{describe_scope(scope.changes)}: {'; '.join(clauses)}" if clauses else ""
+
+
+def _names_stall(verdict: Verdict) -> bool:
+    return any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by)
+
+
+def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
+    """The answer names the parameters of its scope, so its qualifier leaves them out."""
+    if EARLY_TIMEOUTS in scope.changes:
+        others = (one for one in verdict.assumptions if one.kind is not AssumptionKind.EARLY_TIMEOUTS)
+        verdict = replace(verdict, assumptions=tuple(others))
+    if scope.stall is not None:
+        verdict = replace(verdict, bounded_by=tuple(c for c in verdict.bounded_by if c.kind is not CutoffKind.STALL))
+    figure = "" if verdict.failover is None else f"longest time without a leader: {verdict.failover}"
+    qualifier = "; ".join(filter(None, (verdict.short_qualifier, figure)))
+    return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)
+
+
+def _was_cut_short(verdict: Verdict, result: Run) -> bool:
+    """What the horizon leaves unknown, a search that was cut short might have decided."""
+    is_stopped = verdict.lacked_resources or verdict.cause is Cause.INTERRUPT
+    return is_stopped or (verdict.cause is Cause.HORIZON and result.is_cut_short)
+
+
+def _is_strongest(answer: WeakerAnswer, later: list[WeakerAnswer], answers: Iterable[WeakerAnswer]) -> bool:
+    if any(other.parameters == answer.parameters for other in later):
+        return False
+    others = (other for other in answers if other.parameters != answer.parameters and other.holds == answer.holds)
+    return not any(is_within(answer.parameters, other.parameters) for other in others)

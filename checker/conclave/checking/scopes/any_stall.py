@@ -1,0 +1,95 @@
+"""Turns a ◐ that names only its stall into a ✓, by a search with folded links (``engines/zones/folding.py``)."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.errors import ModelMistake
+from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.asking.log import asking, logged
+from conclave.checking.asking.search import search
+from conclave.checking.engine import engines
+from conclave.checking.evidence import CutShort, Evidence, Ran, Widened
+from conclave.checking.questions import asks_about_rivals, starves_as_given, uses_zones
+from conclave.checking.timing.assumptions import assumptions_on_links
+from conclave.language.data.lifted_bounds import is_saturated
+from conclave.language.data.sizes import resized
+from conclave.language.timeouts.clock import EXTRA_STALL
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.cutoffs import CutoffKind
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run, Verdict
+
+MAX_ZONES = 150_000
+"""A few seconds. Folding that takes more is mostly no smaller than the search with the longest stall."""
+_MIN_ZONES = 20_000
+_ZONES_PER_EXACT_STATE = 4
+
+
+def any_stall(request: Request, result: Run, max_zones: int | None = None) -> Iterator[Evidence]:
+    """``result`` is about some bounded stall. The budget keeps the folded search, for the scopes that follow."""
+    proofs = [verdict for verdict in result.verdicts if _names_only_stall(verdict)]
+    if not proofs or result.interrupted or not _may_fold(request, result):
+        return
+    if request.budget.folded is None:
+        states = 0 if result.figures is None else result.figures.states
+        limit = max_zones or min(max(_ZONES_PER_EXACT_STATE * states, _MIN_ZONES), MAX_ZONES)
+        with suppress(ModelMistake), asking("any stall"):
+            model = resized(result.model, {EXTRA_STALL: 0})
+            question = follow_up(request, model, [proof.property for proof in proofs], limit)
+            request.budget.folded = search(_search_folded, replace(question, may_fork=request.may_fork))
+
+    folded = request.budget.folded
+    if folded is not None and folded.interrupted:
+        yield CutShort(is_interrupted=True)
+    if folded is None or folded.starvation is None:  # time may stop
+        return
+    wider = {verdict.property: verdict for verdict in folded.verdicts if verdict.is_proof}
+    yield from (Widened(_for_any_stall(result, one, wider[one.property]), 1) for one in proofs if one.property in wider)
+    yield Ran(replace(folded, unreached=result.unreached))
+
+
+def _names_only_stall(verdict: Verdict) -> bool:
+    is_cut_off = any(limit.is_horizon for limit in verdict.limits)
+    return verdict.is_proof and not is_cut_off and [one.kind for one in verdict.bounded_by] == [CutoffKind.STALL]
+
+
+def _may_fold(request: Request, result: Run) -> bool:
+    """``can_fold`` has the last word, but it needs a compilation. No question of the plan may add runs."""
+    model = result.model
+    timing = timing_of(model)
+    may_widen = request.is_single and request.widening_seconds > 0 and not request.is_bounded and not request.options
+    has_one_question = starves_as_given(request) and not asks_about_rivals(request)
+    has_numbers = is_saturated(model) or model.counting or result.counted is not None
+    is_simple = model.parameters[SLOW_LINKS] == 1 and not timing.pauses and not timing.random_timeouts(model.rules)
+    has_zones = Traits.of(model).has_editable_rules and uses_zones(replace(request, prefers_zones=True))
+    return may_widen and has_one_question and is_simple and has_zones and not has_numbers
+
+
+def _search_folded(request: Request, engine: str) -> Run:
+    with logged(EXPLORER, request.model) as entry:
+        found = engines()[engine].check(replace(request, prefers_zones=True, folds_links=True))
+    entry.states = None if found.figures is None else found.figures.states
+    entry.unit = "zone"
+    entry.answer = f"{sum(verdict.is_proof for verdict in found.verdicts)} proved"
+    return found
+
+
+def _for_any_stall(result: Run, proof: Verdict, folded: Verdict) -> Verdict:
+    """The folded search only bounds the failover time. It is exact if a run with a bounded stall attains it."""
+    failover = proof.failover
+    if failover is not None and folded.failover is not None and failover.time not in (None, folded.failover.time):
+        failover = replace(failover, is_exact=False)
+    on_links = {one.kind: one for one in assumptions_on_links(result.model, has_any_stall=True)}
+    return replace(
+        proof,
+        bounded_by=(),
+        scope=folded.scope,
+        extent=replace(folded.extent, limits=proof.limits),
+        vacuous=folded.vacuous,
+        failover=failover,
+        assumptions=tuple(on_links.get(one.kind, one) for one in proof.assumptions),
+    )

@@ -1,0 +1,101 @@
+"""The scopes of a check, from easy to hard.
+
+1. ``smaller_scopes``: fewer nodes or faults. They are asked only if the next scope seems out of reach.
+2. ``shorter_stalls``: no stall, a short one, and one that outlasts the longest timeout.
+3. The user's question.
+4. A stall of any length. It is asked after the first scope with a stall, since folded links are often the cheaper.
+5. Limits that are wider by each of the ``FACTORS`` of ``semantics/requests/widening.py``.
+"""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from conclave.base.exact import Time
+from conclave.checking.questions import FIRST_BUDGET, has_default_stall, longest_stall, with_longer_stall
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.language.rules import RuleKind
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_unstated_budget
+from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
+
+_FEWEST_NODES = 3
+"""With fewer, one crash leaves no majority, so most answers say little."""
+_SHORTER = 0.9
+"""A stall that is nearer to the default would only repeat the user's question."""
+
+Changes = dict[str, Time]
+"""The parameters that are lower than the user's."""
+
+
+class EasierScope(NamedTuple):
+    """is_enough: a proof in this scope is a ◐ for the user's question."""
+
+    changes: Changes
+    is_enough: bool = False
+
+    @property
+    def stall(self) -> Time | None:
+        """A scope with a shorter stall differs in nothing else."""
+        return self.changes.get(LONGEST_STALL)
+
+    def model(self, original: Model) -> Model:
+        if self.stall is not None:  # it remains a limit of the search, which a verdict names
+            return with_longer_stall(original, self.stall - longest_stall(original))
+        # A parameter that is given, even with its default, may rule out competing candidates.
+        given = {name: original.parameters[name] for name in original.__given__}
+        return type(original)(**given | self.changes)
+
+
+def shorter_stalls(model: Model) -> list[EasierScope]:
+    timing = timing_of(model)
+    scopes = [EasierScope({SLOW_LINKS: 0})] if timing.links and model.parameters[SLOW_LINKS] else []
+    if has_default_stall(model) and timing.waits:
+        enough = max(timing.waits.values()) + 1
+        for ticks in sorted({min(timing.waits.values()) + 1, enough}):
+            if ticks < _SHORTER * timing.longest_stall:
+                scopes.append(EasierScope({LONGEST_STALL: ticks * timing.resolution}, is_enough=ticks == enough))
+    return scopes
+
+
+def smaller_scopes(model: Model) -> list[EasierScope]:
+    """Return them roughly from the cheapest up, since the time may end after any of them."""
+    # More early timeouts would take longer than the next configuration.
+    timing: Changes = {EARLY_TIMEOUTS: FIRST_BUDGET} if has_unstated_budget(model) else {}
+    scopes = (EasierScope(timing | changes) for changes in _smaller_configurations(model))
+    return [scope for scope in scopes if scope not in shorter_stalls(model)]
+
+
+def _smaller_configurations(model: Model) -> list[Changes]:
+    fewer_faults = list(_fewer_faults(model))
+    nodes = model.parameters.get("n")
+    if type(nodes) is not int or nodes < _FEWEST_NODES:
+        return fewer_faults[::-1]
+
+    timely = [changes for changes in fewer_faults if changes.keys() <= {SLOW_LINKS, EARLY_TIMEOUTS}][-1:]
+    if nodes == _FEWEST_NODES:
+        return [{"n": nodes - 1, **next(iter(timely), {})}, *reversed(fewer_faults)]
+    smaller = [{"n": n, **changes} for n in range(_FEWEST_NODES, nodes) for changes in (*timely, {})]
+    return [*smaller, *reversed(fewer_faults)]
+
+
+def _fewer_faults(model: Model) -> Iterator[Changes]:
+    """Halve one budget after the other, down to 0. Timing costs the most states, and crashes matter the most."""
+    from conclave.checking.asking.fault_kinds import kind_of
+
+    kinds = [kind_of(model, rule) for rule in reversed(model.rules) if rule.kind is RuleKind.FAULT]
+    ordered = sorted(
+        dict.fromkeys(kinds), key=lambda kind: (kind not in (SLOW_LINKS, EARLY_TIMEOUTS), kind == "crashes")
+    )
+    changes: Changes = {}
+    for kind in ordered:
+        budget = model.parameters.get(kind)
+        while isinstance(budget, int) and budget != 0:
+            budget = 1 if budget == UNLIMITED else budget // 2
+            changes = {**changes, kind: budget}
+            yield changes
+
+
+def is_within(easier: Changes, harder: Changes) -> bool:
+    lowered = {LONGEST_STALL: 0, **easier} if easier.get(SLOW_LINKS) == 0 else easier
+    return all(name in lowered and lowered[name] <= value for name, value in harder.items())

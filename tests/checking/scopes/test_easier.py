@@ -1,0 +1,162 @@
+"""The shorter stalls answer beside a long search, and nothing that was found is lost."""
+
+import itertools
+import os
+import signal
+import time
+from unittest.mock import patch
+
+import pytest
+
+from conclave.base.deadline import Cause, Deadline, check_deadlines, interruptible
+from conclave.checking.asking.unknown import all_unknown
+from conclave.checking.dispatch import dispatch
+from conclave.checking.questions import longest_stall
+from conclave.checking.run_engine import run_engine
+from conclave.checking.scopes import easier
+from conclave.command.show_verdicts import verdicts_text
+from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.request import Request
+from conclave.semantics.requests.widening import WIDENING_SECONDS
+from conclave.semantics.results.verdict import Outcome, Stop
+from tests.language.own_names import define
+
+SOURCE = """
+from conclave import *
+
+class Beats(Election):
+    n = Param(2)
+    latency = Param(7)
+    leader = Map(Election.Node, Optional(Election.Node))
+    net = Network(Election.Node, carries=bool)
+
+    @timeout(i=Election.Node, after=lambda m, i: 300 + 250 * i)
+    def take_over(self, i):
+        when(not self.is_leader(i))
+        self.leader[i] = i
+
+    @timeout(i=Election.Node, after=100)
+    def beat(self, i):
+        when(self.is_leader(i))
+        self.net.send(i, 1 - i, True)
+
+    @receive(net)
+    def on_heartbeat(self, i, sender, message):
+        when({guard})
+        if sender < i:
+            self.leader[i] = sender
+            restart_timer(self.take_over, i)
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+"""
+FOLDS, DOES_NOT_FOLD = (define(SOURCE.format(guard=guard))["Beats"] for guard in ("True", "message or i == 0"))
+
+
+@pytest.fixture(autouse=True)
+def at_once(monkeypatch):
+    monkeypatch.setattr(easier, "FORK_SECONDS", 0)
+    monkeypatch.setenv(WIDENING_SECONDS, "0.01")
+
+
+def checked(model, longest: int, is_endless: bool = True):
+    """Check on a machine on which stalls above ``longest`` take forever, or more than its memory."""
+    lines = []
+
+    def ask(request, engine):
+        if not request.model.slow_links or longest_stall(request.model) <= longest:
+            return dispatch(request, engine)
+        with interruptible(request.deadline):
+            while is_endless:
+                request.on_progress(Progress(""))
+                check_deadlines()
+                time.sleep(0.01)
+        return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory; choose smaller parameters"))
+
+    with patch("conclave.checking.run_engine.dispatch", ask):
+        return run_engine(Request(model, is_single=True, on_easier_answer=lines.append), "explorer"), lines
+
+
+def signs(result) -> str:
+    return "".join(result.verdict(name).sign for name in ("uniqueness", "termination", "recovery"))
+
+
+def test_a_violation_and_folded_links_end_the_check() -> None:
+    result, lines = checked(FOLDS(crashes=1), longest=551)
+    assert signs(result) == "✗✓✓" and str(result.failover) == "557"
+    holds = "uniqueness, termination and recovery hold; longest time without a leader: 557"
+    assert lines[:2] == [f"without stalls: {holds}", f"for stalls up to 101: {holds}"]
+
+
+def test_a_stall_that_outlasts_the_longest_timeout_is_enough(monkeypatch) -> None:
+    monkeypatch.setattr(easier, "ENOUGH_SECONDS", 0)
+    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest=551)
+    assert signs(result) == "✗◐◐" and result.verdict("recovery").qualifier == " for stalls up to 551"
+    assert any("give longest_stall=651" in note for note in result.notes)
+
+
+@pytest.mark.parametrize(
+    ("longest", "scope"), [(0, "without stalls"), (101, "without stalls, and for stalls up to 101")]
+)
+def test_a_shorter_stall_only_accompanies_an_unknown(longest: int, scope: str) -> None:
+    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest, is_endless=False)
+    lines = verdicts_text(result).splitlines()
+    assert signs(result) == "???" and not result.holds
+    assert lines[0].split(maxsplit=2) == ["?", "uniqueness", f"unknown; holds {scope}"]
+    assert "  ? 6 further checks" in lines and "choose smaller" not in lines[-1]
+
+
+def test_a_given_stall_gets_exactly_its_question() -> None:
+    result, lines = checked(FOLDS(crashes=1, longest_stall=700), longest=600, is_endless=False)
+    assert signs(result) == "???" and [line.partition(":")[0] for line in lines] == ["without stalls"]
+
+
+def test_a_suite_gets_exactly_its_question() -> None:
+    assert signs(run_engine(Request(FOLDS(crashes=1)), "explorer")) == "✗◐◐"
+
+
+def out_of_memory(deadline):
+    raise MemoryError
+
+
+def second_ctrl_c(deadline):
+    raise KeyboardInterrupt
+
+
+ENDINGS = {
+    "time": lambda deadline: setattr(deadline, "seconds", 0.0),
+    "ctrl-c": lambda deadline: os.kill(os.getpid(), signal.SIGINT),
+    "second ctrl-c": second_ctrl_c,
+    "memory": out_of_memory,
+}
+
+
+@pytest.mark.parametrize("ending", ENDINGS)
+@pytest.mark.parametrize("resolution", [0, 50])
+def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int, monkeypatch) -> None:
+    """Each phase polls its deadline, so the check is ended at polls that are spread over all that follows the find."""
+    monkeypatch.setattr(easier, "FORK_SECONDS", 1000)
+    usual = Deadline.check_time
+
+    def ended_at(last: float) -> int:
+        found = []
+        polls = itertools.count()
+        deadline = Deadline(1000)
+
+        def check_time(active):
+            if found and next(polls) == last:
+                ENDINGS[ending](deadline)
+            usual(active)
+
+        model = FOLDS(crashes=1, latency=50 if resolution else 7, resolution=resolution)
+        request = Request(model, deadline=deadline, is_single=True, on_verdict=found.append, widening_seconds=0.2)
+        with patch.object(Deadline, "check_time", check_time):
+            assert run_engine(request, "auto").verdict("uniqueness").outcome is Outcome.VIOLATED
+        return next(polls)
+
+    polls = ended_at(-1)
+    for last in {0, 1, *(polls >> k for k in range(1, 8, 2))}:
+        ended_at(last)
