@@ -53,10 +53,9 @@ class Usurpers(Election):
 def test_leaders_that_change_forever_violate_recovery_without_a_fault() -> None:
     result = check(Usurpers)
     assert [*result.violated] == ["recovery"]
-    assert "takes_turns()" in result.notes[-2] and 'claims = all_but("recovery")' in result.notes[-1]
 
 
-def test_both_remedies_of_the_note_work_and_say_what_they_leave_out() -> None:
+def test_a_disclaimer_and_taking_turns_both_say_what_they_leave_out() -> None:
     class Disclaimed(Usurpers):
         claims = all_but("recovery")
 
@@ -68,13 +67,6 @@ def test_both_remedies_of_the_note_work_and_say_what_they_leave_out() -> None:
     assert disclaimed.holds and "recovery" in disclaimed.left_out
     in_turns = check(InTurns)
     assert in_turns.holds and any("not that it is the same one" in note for note in in_turns.notes)
-
-
-def test_the_note_keeps_the_other_exceptions() -> None:
-    class Partly(Usurpers):
-        claims = all_but("no_dead_end")
-
-    assert any('all_but("no dead end", "recovery")' in note for note in check(Partly).notes)
 
 
 def test_a_model_keeps_its_own_meaning_of_the_names_of_observers() -> None:

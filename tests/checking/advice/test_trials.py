@@ -1,46 +1,21 @@
 """Advice and *Why* say only what is so. The reference is a check of the source after the edit."""
 
-import re
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import check
-from conclave.checking.advice import advise
+from conclave.checking.advice import advise, trials
 from conclave.command.main import main
-from tests.checking.hints.test_advice import HEAD, RESTLESS, STARVED
+from tests.checking.hints.test_advice import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 
 pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("trials")]
 
 
-def explore(body, **parameters):
-    return check(load_class(HEAD + body), engine="explorer", **parameters)
-
-
 def advice_on(word, run):
     return next((note for note in run.notes if word in note and not note.startswith("assumed")), "")
-
-
-TIES = """
-    claims = ("termination",)
-    stands = Map(Node, bool)
-    net = Network(Node, carries=bool)
-    @timeout(i=Node)
-    def stand(self, i):
-        when(not self.stands[i] and not any(self.leads.values()))
-        self.stands[i] = True
-        self.net.send(i, 1 - i, True)
-    @receive(net)
-    def on_request(self, i, sender, message):
-        if message:
-            self.leads[sender] = {wins} and not self.stands[i]
-            self.net.send(i, sender, False)
-        else:
-            self.stands[i] = False
-"""
 
 
 @pytest.mark.parametrize("wins", ["True", "False", "i == 0"])
@@ -72,32 +47,47 @@ def test_a_spread_that_is_too_small_needs_no_advice(spread, height):
     assert run.verdict("termination").sign == "✓" and not advice_on("spread=", run)
 
 
-def test_a_trial_goes_on_with_the_rule_that_starves_next():
-    body = STARVED.replace("when(self.is_open", "when(self.is_ready and self.is_open")
-    body += """
-    is_ready = Var(bool)
-    @rule
-    def prepare(self):
-        when(self.is_open and not self.is_ready)
-        self.is_ready = True
-"""
-    assert re.search("on prepare and take .* termination holds", advice_on("strong", explore(body)))
-
-
-def test_no_advice_accepts_a_split_brain():
-    run = explore(RESTLESS.replace("j == i", "j == i or self.leads[j]"), properties="recovery")
-    assert run.violated and not advice_on("all_but", run) and not advice_on("takes_turns", run)
-
-
-def test_verdicts_are_printed_before_the_trials_and_a_dropped_property_comes_last(tmp_path, capsys, monkeypatch):
+def test_verdicts_are_printed_before_the_trials(tmp_path, capsys, monkeypatch):
     printed = []
     monkeypatch.setattr(advise, "run_trials", lambda *_: printed.append(capsys.readouterr().out))
-    file = tmp_path / "restless.py"
-    file.write_text(HEAD + RESTLESS)
+    file = tmp_path / "stale.py"
+    file.write_text(HEAD + STALE)
     main(["run", str(file), "--engine", "explorer"])
     advice = capsys.readouterr().out
-    assert "✗ recovery" in printed[0] and "takes_turns" not in printed[0]
-    assert advice.index("takes_turns") < advice.index("all_but") and "Tried" not in advice
+    assert "✗ uniqueness" in printed[0] and "def term_of" not in printed[0]
+    assert "def term_of" in advice and "gave no verdict" in advice and "Tried" not in advice
+
+
+def test_term_of_is_dropped_if_leaders_can_share_a_term(monkeypatch):
+    body = STALE.replace("self.term[i] = max", "self.term[i] = self.term[1 - i] if is_stale else max")
+    body = body.replace("i=Node", "i=Node, is_stale=bool").replace("take(self, i)", "take(self, i, is_stale)")
+    run = explore(body)
+    assert run.violated and not advice_on("term_of", run)
+
+    monkeypatch.setattr(advise, "SECONDS", 0)
+    assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
+
+
+@pytest.mark.filterwarnings("ignore:no two nodes ever have the same term")
+def test_term_of_is_dropped_if_uniqueness_then_holds_vacuously(monkeypatch):
+    """No two nodes ever have the same number, so it would excuse any two leaders."""
+    body = STALE.replace("Range(3))", "Range(3), initial=[1, 2])").replace("max(self.term.values()) + 1", "i + 1")
+    assert explore(f"{body}    def term_of(self, i): return self.term[i]\n").verdict("uniqueness").vacuous
+    assert not advice_on("term_of", explore(body))
+
+    monkeypatch.setattr(advise, "SECONDS", 0)
+    assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
+
+
+def test_a_setting_must_help_with_all_faults():
+    assert advice_on("silence=3", explore(HASTY, slow_links=0)).endswith("with silence=3, uniqueness holds")
+    assert not advice_on("silence=", explore(HASTY, slow_links=1))
+
+
+def test_a_stall_is_named_without_a_trial(monkeypatch):
+    monkeypatch.setattr(trials, "Worker", lambda *_: pytest.fail("a trial has started"))
+    [advice] = advice_of(explore(STANDBY))
+    assert "has a stalled link" in advice and "holds" not in advice
 
 
 SNATCHES = """
@@ -148,7 +138,7 @@ def test_why_names_the_early_timeout_that_makes_a_leader():
 """
     run = explore(body)
     assert "when give_up expires early" in run.verdict("uniqueness").why
-    assert advice_on("stops checking late messages", run).endswith("with early_timeouts=0, uniqueness holds")
+    assert advice_of(run) == []
 
 
 def test_a_trial_names_its_early_timeouts():
@@ -159,14 +149,14 @@ def test_a_trial_names_its_early_timeouts():
 
 def test_a_trial_names_a_bound_that_stops_time():
     body = """
-    net = Network(Node, carries=bool)
+    beats = Network(Node, carries=bool)
     @timeout(after=1)
     def beat(self):
-        within(self.net.count(0, 1) < 1)
-        self.net.send(0, 1, True)
-    @receive(net)
+        within(self.beats.count(0, 1) < 1)
+        self.beats.send(0, 1, True)
+    @receive(beats)
     def hear(self, i, sender, message):
         pass
 """
-    advice = advice_on("takes_turns", explore(RESTLESS + body, properties="recovery"))
+    advice = advice_on("term_of", explore(STALE + body))
     assert "no message later than the bound on its link allows" in advice

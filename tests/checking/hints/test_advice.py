@@ -1,15 +1,14 @@
-"""Advice may not hide a bug. Each case follows a piece of advice to the letter, and compares the violations.
-
-A violation may vanish only if the advice has said what it stops checking, or the new result names what it leaves out.
-"""
+"""Advice may not hide a bug: it mends the model, and never proposes to check less."""
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Any
 
 import pytest
 
 from conclave import check
-from conclave.semantics.results.verdict import Outcome
+from conclave.checking.advice.advise import advise
+from conclave.semantics.requests.request import Request
 from tests.language.snippets import load_class
 
 pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("trials")]
@@ -24,19 +23,34 @@ class Draft(Election):
     def is_leader(self, i):
         return self.leads[i]
 """
-WARNS = re.compile("stops checking|accepts this run|assum")
+
+
+def explore(body, **parameters):
+    head = HEAD.partition("    def is_leader")[0] if "def is_leader" in body else HEAD
+    return check(load_class(head + body), engine="explorer", **parameters)
+
+
+def advice_of(run):
+    """Return the advice without the other notes."""
+    return advise(Request(run.model), run)
 
 
 @dataclass(frozen=True)
 class Case:
-    """``advice`` finds the advice, whose groups fill in ``new``. That replaces ``old``, or else ends the class."""
+    """``advice`` finds the advice, whose groups fill in the new text of each of the ``edits``."""
 
     body: str
     advice: str
-    new: str
-    old: str = ""
-    vanishes: tuple[str, ...] = ()
-    crashes: int = 0
+    edits: dict[str, str]
+    parameters: dict[str, Any] = field(default_factory=dict)
+
+    def followed(self, texts):
+        [advice] = {match[0]: match for text in texts if (match := re.search(self.advice, text))}.values()
+        body = self.body
+        for old, new in self.edits.items():
+            assert old in body
+            body = body.replace(old, advice.expand(new))
+        return explore(body, **self.parameters)
 
 
 RESTLESS = """
@@ -121,6 +135,81 @@ TOSSES = """
         self.tosses = not self.tosses
         self.leads[0] = wins
 """
+BABBLED_AT = """
+    claims = ("recovery",)
+    latency = Param(5)
+    slow_links = Param(0)
+    stranger = Party("stranger")
+    lan = Network(Node, carries=bool)
+    noise = Network(Node, stranger, carries=bool)
+    @timeout(i=Node, after=1000)
+    def advertise(self, i):
+        when(self.is_leader(i))
+        self.lan.send(i, 1 - i, True)
+    @timeout(s=stranger, after=1000)
+    def babble(self, s):
+        self.noise.send(s, 1, False)
+    @timeout(i=Node, after=3610)
+    def master_down(self, i):
+        when(not self.is_leader(i))
+        self.leads[i] = True
+    @receive(lan)
+    def on_valid(self, i, sender, message):
+        restart_timer(self.master_down, i)
+    @receive(noise)
+    def on_invalid(self, i, sender, message):
+        restart_timer(self.master_down, i)
+    def is_leader(self, i):
+        return i == 0 or self.leads[i]
+"""
+FISCHER = """
+    claims = ("uniqueness",)
+    write = Param(3)
+    wait = Param(2)
+    owner = Var(Optional(Node))
+    phase = Map(Node, Range(3))
+    @rule(i=Node)
+    def look(self, i):
+        when(self.phase[i] == 0 and self.owner is None)
+        self.phase[i] = 1
+    @timeout(i=Node, after=write)
+    def claim(self, i):
+        when(self.phase[i] == 1)
+        self.owner = i
+        self.phase[i] = 2
+    @timeout(i=Node, after=wait)
+    def enter(self, i):
+        when(self.phase[i] == 2)
+        self.phase[i] = 0
+        self.leads[i] = self.owner == i
+"""
+HIDDEN_BY = {
+    "a majority, vacuously": (BABBLED_AT, {"crashes": 1}),
+    "a majority": (NEEDS_ALL, {"crashes": 1}),
+    "prompt in Fischer's protocol": (FISCHER, {}),
+    "prompt in a loop": (LATE, {}),
+    "strong fairness": (STARVED, {}),
+    "takes_turns": (RESTLESS, {}),
+    "announces": (SILENT, {}),
+    "all_but": (RESIGNS, {}),
+    "within": (GIVES_UP, {}),
+}
+
+
+@pytest.mark.parametrize(("body", "parameters"), HIDDEN_BY.values(), ids=HIDDEN_BY)
+def test_no_advice_is_given_and_no_worker_starts_if_only_a_weaker_check_would_pass(body, parameters, monkeypatch):
+    monkeypatch.setattr("conclave.checking.advice.trials.Worker", lambda *_: pytest.fail("a trial has started"))
+    run = explore(body, **parameters)
+    assert run.violated and advice_of(run) == []
+
+
+def test_a_loop_of_probability_0_is_named_without_a_way_to_pass():
+    assert advice_of(explore(TOSSES)) == [
+        "the loop draws the same random numbers forever, which has probability 0. It shows a bug only if other numbers "
+        "would not end it"
+    ]
+
+
 STALE = """
     claims = ("uniqueness",)
     term = Map(Node, Range(3))
@@ -130,6 +219,129 @@ STALE = """
         self.term[i] = max(self.term.values()) + 1
         self.leads[i] = True
 """
+TIES = """
+    claims = ("termination",)
+    stands = Map(Node, bool)
+    net = Network(Node, carries=bool)
+    @timeout(i=Node)
+    def stand(self, i):
+        when(not self.stands[i] and not any(self.leads.values()))
+        self.stands[i] = True
+        self.net.send(i, 1 - i, True)
+    @receive(net)
+    def on_request(self, i, sender, message):
+        if message:
+            self.leads[sender] = {wins} and not self.stands[i]
+            self.net.send(i, sender, False)
+        else:
+            self.stands[i] = False
+"""
+SPLITS = TIES.format(wins="True")
+STANDBY = """
+    claims = ("uniqueness",)
+    silence = Param(5)
+    net = Network(Node, carries=None)
+    @timeout(i=Node, after=2)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+    @timeout(i=Node, after=silence)
+    def take_over(self, i):
+        when(not self.is_leader(i))
+        self.leads[i] = True
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        restart_timer(self.take_over, i)
+    def is_leader(self, i):
+        return i == 0 or self.leads[i]
+    def leader_of(self, i):
+        return i if self.leads[i] else 0
+"""
+HASTY = STANDBY.replace("Param(5)", "Param(2)")
+UNORDERED = """
+    claims = ("uniqueness",)
+    @timeout(i=Node)
+    def win(self, i):
+        when(i == 0 and not self.leads[0])
+        self.leads[0] = True
+    @timeout(i=Node, random=False)
+    def step_in(self, i):
+        when(i == 1 and not any(self.leads.values()))
+        self.leads[1] = True
+"""
+TRUSTS = """
+    claims = ("recovery",)
+    net = Network(Node, carries=None)
+    @receive(net)
+    def on_beat(self, i, sender, message):
+        pass
+    def is_leader(self, i):
+        return i == 0 or self.leads[i]
+    def leader_of(self, i):
+        return i if self.leads[i] else 0
+"""
+HEARTBEATS = """restart_timer(self.take_over, i)
+    slow_links = Param(0)
+    @timeout(i=Node, after=2)
+    def beat(self, i):
+        when(i == 0)
+        self.net.send(0, 1, None)
+    @timeout(i=Node, after=5)
+    def take_over(self, i):
+        when(not self.is_leader(i))
+        self.leads[i] = True"""
+ASKS_ONCE = """
+    claims = ("termination",)
+    has_asked = Var(bool)
+    net = Network(Node, carries=None)
+    @rule
+    def ask(self):
+        when(not self.has_asked)
+        self.has_asked = True
+        self.net.send(0, 1, None)
+    @receive(net)
+    def on_ask(self, i, sender, message):
+        self.leads[sender] = True
+"""
+ASKS_AGAIN = """@timeout(after=5)
+    def ask_again(self):
+        when(not self.leads[0])
+        self.net.send(0, 1, None)
+    @receive"""
+ON_TIME = {"slow_links": 0}
+MENDS = {
+    "random": Case(SPLITS, r"give stand (random=True)", {"@timeout(i=Node": r"@timeout(i=Node, \1"}),
+    "a random range": Case(
+        SPLITS.replace("(i=Node)", "(i=Node, after=2)"), r"give stand (after=.*?random=True)", {"after=2": r"\1"}
+    ),
+    "a rule that is a timeout": Case(
+        SPLITS.replace("@timeout", "@rule"),
+        r"write (@timeout) in place of @rule.* (random=True) if",
+        {"@rule(": r"\1(\2, "},
+    ),
+    "durations": Case(
+        UNORDERED, r"real duration as (after=)", {"(i=Node)": r"(i=Node, \g<1>1)", "random=False": r"\g<1>2"}
+    ),
+    "restart_timer": Case(
+        STANDBY.replace("restart_timer(self.take_over, i)", "pass"), r"Call (\S+ i\))", {"pass": r"\1"}, ON_TIME
+    ),
+    "heartbeats": Case(TRUSTS, "let the leader send heartbeats", {"pass": HEARTBEATS}, {"crashes": 1}),
+    "a missing timeout": Case(ASKS_ONCE, "Add a @timeout", {"@receive": ASKS_AGAIN}, {"losses": 1}),
+    "term_of": Case(STALE, r"write (def term_of.*?);", {"@rule": r"\1\n    @rule"}),
+    "a setting": Case(HASTY, r"silence=(\d+) just avoids", {"Param(2)": r"Param(\1)"}, ON_TIME),
+}
+
+
+@pytest.mark.parametrize("case", MENDS.values(), ids=MENDS)
+def test_following_advice_makes_the_property_hold_with_the_same_faults_and_not_vacuously(case):
+    before = explore(case.body, **case.parameters)
+    after = case.followed(before.notes)
+
+    assert before.violated and not after.violated
+    assert all(after.verdict(name).is_proof and not after.verdict(name).vacuous for name in before.violated)
+    assert not any("gave no verdict" in note for note in before.notes)
+
+
 FLOODS = """
     claims = ("uniqueness",)
     net = Network(Node, carries=bool)
@@ -152,62 +364,16 @@ COUNTS = """
         self.leads[0] = True
         self.leads[1] = len(self.turns) > 5
 """
-CASES = {
-    "not meant to recover": Case(RESIGNS, r"write (claims = all_but\(.*?\))", r"\1  #", "claims =", ("recovery",)),
-    "takes turns": Case(RESTLESS, r"let (takes_turns)\(\) return (\w+)", r"def \1(self): return \2", "", ("recovery",)),
-    "announces": Case(SILENT, r"let (announces)\(\) return (\w+)", r"def \1(self): return \2", "", ("agreement",)),
-    "bound as guard": Case(GIVES_UP, r"into (within\(.*?\))", r"\1", "when(self.tries < 2)", ("termination",)),
-    "majority": Case(NEEDS_ALL, r"write (def can_elect.*?up\(\))", r"\1", vanishes=("termination",), crashes=1),
-    "strong": Case(STARVED, r'(fair="strong") on take', r"@rule(i=Node, \1)", "@rule(i=Node)", ("termination",)),
-    "prompt": Case(LATE, r"(prompt=True) would", r"@rule(by=None, \1)", "@rule(by=None)", ("recovery",)),
-    "probability 1": Case(
-        TOSSES,
-        r"write (claims = .*besides=)<the present claims>",
-        r'\1("termination",))  #',
-        "claims =",
-        ("termination",),
-    ),
-    "term_of": Case(STALE, r"write (def term_of.*?);", r"\1", vanishes=("uniqueness",)),
-    "timeout": Case(FLOODS, r"write (@timeout) in place of @rule", r"\1", "@rule"),
-    "bound on a link": Case(FLOODS, r"write (within\(.*? < 2\))", r"\1; self.net.send", "self.net.send"),
-    "bound on a queue": Case(COUNTS, r"begin turn with (within\(.*? < 3\))", r"\1; self.turns.", "self.turns."),
+ENDLESS = {
+    "timeout": Case(FLOODS, r"write (@timeout) in place of @rule", {"@rule": r"\1"}),
+    "bound on a link": Case(FLOODS, r"write (within\(.*? < 2\))", {"self.net.send": r"\1; self.net.send"}),
+    "bound on a queue": Case(COUNTS, r"begin turn with (within\(.*? < 3\))", {"self.turns.": r"\1; self.turns."}),
 }
 
 
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_no_violation_vanishes_unannounced(case):
-    before = check(load_class(HEAD + case.body), engine="explorer", crashes=case.crashes)
+@pytest.mark.parametrize("case", ENDLESS.values(), ids=ENDLESS)
+def test_a_remedy_for_endless_growth_hides_no_violation(case):
+    before = explore(case.body)
     texts = [*before.notes, *(text for verdict in before.verdicts for text in (verdict.why, verdict.reason))]
-    sentences = [sentence for text in texts for sentence in text.split(". ")]
-    advice = next(match for sentence in sentences if (match := re.search(case.advice, sentence)))
-
-    new = advice.expand(case.new)
-    body = case.body.replace(case.old, new) if case.old else f"{case.body}    {new}\n"
-    after = check(load_class(HEAD + body), engine="explorer", crashes=case.crashes)
-
-    assert before.violated
-    assert before.violated.keys() - after.violated.keys() == set(case.vanishes)
-    for note in before.notes:
-        if advice[0] in note and "Tried:" in note:
-            assert all(name in note and after.verdict(name).is_proof for name in case.vanishes)
-    assert not any("gave no verdict" in note for note in before.notes)
-    has_warned = WARNS.search(advice.string)
-    for name in case.vanishes:
-        assert has_warned or after.verdict(name).outcome is Outcome.UNKNOWN or after.verdict(name).limit_qualifier
-
-
-def test_taking_turns_is_no_advice_for_a_loop_without_a_leader():
-    body = """
-    claims = ("termination", "recovery")
-    is_over = Var(bool)
-    spins = Var(bool)
-    @rule
-    def go_on(self):
-        self.is_over = self.is_over or self.leads[0]
-        self.leads[0] = not self.is_over
-        self.spins = not self.spins
-    def leader_of(self, i):
-        return 0 if self.leads[0] else None
-"""
-    run = check(load_class(HEAD + body))
-    assert list(run.violated) == ["recovery"] and not any("takes_turns" in note for note in run.notes)
+    after = case.followed(texts)
+    assert before.violated and before.violated.keys() <= after.violated.keys()

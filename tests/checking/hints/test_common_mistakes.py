@@ -162,12 +162,10 @@ class Bounded(GivesUp):
         self.leads[i] = wins
 
 
-def test_a_run_that_ends_at_a_bound_points_to_within():
+def test_a_run_that_ends_at_a_guard_is_a_violation_unlike_one_that_ends_at_a_bound():
     run = check(GivesUp, n=1)
-    assert "termination" in run.violated
-    assert any("within(self.term[i] < self.last)" in note for note in run.notes)
+    assert "termination" in run.violated and not any("within" in note for note in run.notes)
     assert not check(Bounded, n=1).violated
-    assert not any("within" in note for note in check(Tell, n=2, losses=1).notes)
 
 
 class Nobody(Tell):

@@ -56,9 +56,9 @@ class Clairvoyant(Lowest):
 
 
 def notes(model: type[Election], **parameters: int | str) -> list[str]:
-    """Without those about rules, faults, majorities, timing and claims."""
+    """Without those about rules, faults and timing."""
     all_notes = check(model, n=2, **parameters).notes
-    others = ("never enabled", "can_elect", "assumed: ", "all_but", "restart_timer")
+    others = ("never enabled", "assumed: ", "@timeout")
     return [note for note in all_notes if not any(word in note for word in others)]
 
 
@@ -83,14 +83,9 @@ class Discreet(Secretive):
         return False
 
 
-@pytest.mark.usefixtures("trials")
 def test_leaders_without_followers() -> None:
-    assert check(Secretive, n=2).notes[-1] == (
-        "no node follows another one in this run: leader_of(i) is only i or None. If leaders do not announce "
-        "themselves, let announces() return False; that stops checking that the other nodes learn of the leader. "
-        "Tried: with that, recovery holds"
-    )
-    assert notes(Secretive, properties="uniqueness") == notes(Discreet) == []
+    assert "recovery" in check(Secretive, n=2).violated and check(Discreet, n=2).holds
+    assert notes(Secretive) == notes(Discreet) == []
 
 
 class OneTooFar(Lowest):

@@ -130,9 +130,9 @@ class Lease(Election):
 """
 
 
-def test_a_loop_of_late_steps_names_prompt_and_its_tick_names_the_assumption():
-    notes = check(load_class(LEASE.format(prompt=False))).notes
-    assert any("while renew is enabled; prompt=True" in note for note in notes)
+def test_a_loop_of_late_steps_is_a_violation_and_prompt_is_named_as_an_assumption():
+    late = check(load_class(LEASE.format(prompt=False)))
+    assert late.violated and not any("prompt" in note for note in late.notes)
     run = check(load_class(LEASE.format(prompt=True)))
     assert run.holds and ["while renew is enabled (prompt=True)" in line for line in run.assumptions] == [True]
 

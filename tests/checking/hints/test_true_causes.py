@@ -99,7 +99,9 @@ STANDBY = """
 
 
 @pytest.mark.parametrize("stays", [True, False])
-def test_synchrony_admits_that_it_hides_a_lasting_split_brain(stays):
+def test_a_stall_gets_one_neutral_line_whether_or_not_the_split_brain_lasts(stays):
     run = check(load_class(HEAD + STANDBY.format(stays=stays)), engine="explorer")
-    [advice] = [note for note in run.notes if "add slow_links=0" in note]
-    assert ("never recovers" in advice) == stays
+    assert [note for note in run.notes if "slow_links=0" in note] == [
+        "the run that violates uniqueness has a stalled link; slow_links=0 checks the algorithm on a network that is "
+        "never late"
+    ]

@@ -217,13 +217,6 @@ def test_another_encoding_is_named(encoding, complaint):
     assert complaint(text) is None
 
 
-def test_two_leaders_are_no_reason_to_disclaim_recovery(tmp_path):
-    (tmp_path / "vote.py").write_text(PLAIN)
-    run = check(find_model(str(tmp_path / "vote.py")), engine="explorer", n=2)
-    assert {"uniqueness", "recovery"} <= run.violated.keys()
-    assert not any("all_but" in note for note in run.notes)
-
-
 def test_a_crashed_leader_that_all_still_follow_is_told_of_heartbeats(tmp_path):
     def notes(text):
         file = tmp_path / f"vote{len(text)}.py"
@@ -231,8 +224,7 @@ def test_a_crashed_leader_that_all_still_follow_is_told_of_heartbeats(tmp_path):
         run = check(find_model(str(file)), engine="explorer", properties=["recovery"], n=3, crashes=1, early_timeouts=0)
         return " ".join(run.notes)
 
-    note = notes(TERMS)
-    assert note.index("restart_timer on each heartbeat") < note.index("all_but")
+    assert "restart_timer on each heartbeat" in notes(TERMS)
     assert "restart_timer on each heartbeat" not in notes(
         TERMS.replace("is None)", "is None or self.suspects(i, self.leader[i]))")
     )

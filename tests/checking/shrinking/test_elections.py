@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from conclave import Actor, Bool, Election, Map, Network, Range, Var, check, fault, receive, rule, when, within
-from conclave.checking.advice.advise import advise
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.simplification import simplify_traces
@@ -60,8 +58,6 @@ def test_a_node_that_stays_up_takes_its_fair_steps(engine: str, may_search: bool
     shown: Any = simplify_traces(found, may_search=may_search).verdict("termination")
     assert Counter(step.rule.name for step in shown.trace) == {"poll": 1, "answer": 6}
     assert shown.why.startswith("No fault is needed.")
-    advice = advise(Request(found.model), replace(found, verdicts=(shown,)))
-    assert any('fair="strong" on lead ' in line for line in advice)
 
 
 class Outbidding(Election):
@@ -100,7 +96,6 @@ def test_a_loop_beyond_the_horizon_has_no_needless_crash() -> None:
     run = check(Outbidding(n=3, crashes=1), properties=["termination"], engine="explorer")
     verdict = run.verdict("termination")
     assert verdict.beyond and not faults_of(verdict)
-    assert any('fair="strong" on lead ' in note for note in run.notes)
 
 
 @pytest.mark.middle

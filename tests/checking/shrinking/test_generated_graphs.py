@@ -34,12 +34,11 @@ class Tables(NamedTuple):
             level = {(x, rest) for x, rest in moved if x in inside and rest >= 0}
         return distances
 
-    def can_miss_goal(self, slips: int, is_strong: bool = False) -> bool:
+    def can_miss_goal(self, slips: int) -> bool:
         """Whether a fair run stays in some strongly connected set of places, and never visits the goal."""
         places = list(self.reached(slips, inside=range(GOAL)))
-        is_owed = any if is_strong else all
         for part in (part for size in range(1, SIZE) for part in combinations(places, size)):
-            owed = [table for table in self[:2] if is_owed(table[x] >= 0 for x in part)]
+            owed = [table for table in self[:2] if all(table[x] >= 0 for x in part)]
             is_fair = all(any(table[x] in part for x in part) for table in owed)
             if is_fair and all(len(self.reached(0, x, part)) == len(part) for x in part):
                 return True
@@ -125,11 +124,3 @@ def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
     assert (f"with slips={fewest}, a run of {tables.reached(fewest)[GOAL]} step" in verdict.why) == (fewest < shown)
     assert verdict.why.startswith("No fault is needed") == (fewest == 0)
     assert fewest == shown or "happens" not in verdict.why
-
-
-@pytest.mark.parametrize("seed", range(cases(64)))
-def test_strong_fairness_is_named_if_it_helps(seed: int, trials: None) -> None:
-    helps = seed % 2 == 0
-    tables = next(t for t in random_tables(seed) if t.can_miss_goal(0) and t.can_miss_goal(SLIPS, True) != helps)
-    notes = check(model_of(tables), properties=["arrives"], engine="explorer").notes
-    assert any('fair="strong"' in note for note in notes) == helps

@@ -72,13 +72,9 @@ def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency):
     assert rivals(re.search(r"after=(\(.*?\))", note)[1] + ", random=True").holds
 
 
-@pytest.mark.parametrize(
-    ("decorator", "advice"),
-    [("@rule(i=Election.Node)", "while beat is enabled; prompt=True"), ("@timeout(i=Election.Node)", "no order")],
-)
-def test_a_step_that_time_overtakes_is_named(decorator, advice):
-    source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator=decorator)
-    assert any(advice in note for note in explore(source, slow_links=0).notes)
+def test_a_timeout_that_time_overtakes_is_named():
+    source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator="@timeout(i=Election.Node)")
+    assert any("no order" in note for note in explore(source, slow_links=0).notes)
 
 
 @pytest.mark.soundness

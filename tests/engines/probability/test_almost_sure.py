@@ -172,11 +172,12 @@ def test_the_verdict_says_with_probability_1(capsys: pytest.CaptureFixture[str])
     assert '"with_probability_1": true' in json.dumps(json.loads(capsys.readouterr().out))
 
 
-def test_without_the_claim_the_notes_name_it() -> None:
+def test_without_the_claim_the_notes_give_the_probabilities() -> None:
     result = check(SureCoins, n=2, crashes=1)
     assert {*result.violated} == {"termination", "recovery"}
     assert "under every fair scheduler, recovery holds with probability 1" in result.notes
-    assert sum('claims = with_probability_1("termination", "recovery")' in note for note in result.notes) == 1
+    assert sum("which has probability 0" in note for note in result.notes) == 1
+    assert not any("with_probability_1" in note for note in result.notes)
 
 
 def test_a_scheduler_that_sees_the_coins_refutes_the_claim() -> None:

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ConclaveError
-from conclave.checking.advice import bounds, claims, settings, terms, timing
-from conclave.checking.advice.suggestion import Price, Suggestion
-from conclave.checking.advice.trials import Finding, Trial, run_trials
+from conclave.checking.advice import remarks, settings, terms, timing
+from conclave.checking.advice.suggestion import Suggestion
+from conclave.checking.advice.trials import Trial, run_trials
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
@@ -21,42 +21,26 @@ SECONDS = 0.9
 Every check that gets advice may take this much longer. With less, more advice comes untried, and guesses not at all.
 """
 
-_FOR_ALL_SUBJECTS = (
-    claims.ignore_bad_luck,
-    claims.name_repeated_draw,
-    timing.end_early_timeouts,
-    settings.change_setting,
-    claims.disclaim_recovery,
-)
 _FOR_OWN_RULES = (
     timing.break_ties,
-    timing.name_repeated_durations,
+    remarks.name_repeated_durations,
     timing.give_durations,
-    timing.declare_timeouts,
+    timing.declare_timeout,
     timing.restart_timers,
     timing.add_timeout,
-    timing.assume_synchrony,
-    timing.assume_urgency,
-    claims.assume_strong_fairness,
-    claims.need_majority,
-    bounds.declare_bound,
     terms.declare_term,
-    claims.lead_silently,
-    claims.take_turns,
 )
+_FOR_ALL_SUBJECTS = (settings.change_setting, remarks.name_repeated_draw, remarks.name_stall)
 _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 """These mostly fail along with termination or recovery, and for the same reason."""
 
 
 def advise(request: Request, result: Run) -> list[str]:
-    """Return the advice, with that which weakens the check last."""
     seconds = 2 * SECONDS if timing_of(result.model).has_durations else SECONDS  # an odd setting needs zones
     deadline = Deadline(0 if result.interrupted else seconds)
-    trials = sorted(_trials(request, result), key=lambda trial: trial.suggestion.price)
+    trials = list(_trials(request, result))
     run_trials(trials, deadline)
-
-    lines = (_describe(trial) for trial in trials if not _has_better(trial, trials))
-    return list(filter(None, lines))
+    return [trial.advice for trial in trials if trial.advice]
 
 
 def _failures(result: Run) -> list[Verdict]:
@@ -71,7 +55,7 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
     sized = replace(request, model=result.model)
     is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
     failures = _failures(result)
-    for suggest in (*_FOR_ALL_SUBJECTS, *(_FOR_OWN_RULES if is_editable else ())):
+    for suggest in (*(_FOR_OWN_RULES if is_editable else ()), *_FOR_ALL_SUBJECTS):
         made: list[tuple[Suggestion, Verdict]] = []
         for verdict in failures:
             assert verdict.trace is not None
@@ -79,20 +63,10 @@ def _trials(request: Request, result: Run) -> Iterator[Trial]:
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
             first = made[0][0]
-            yield Trial(sized, first, [verdict for _, verdict in made], Finding(first.text))
+            yield Trial(sized, first, [verdict for _, verdict in made], _without_verdict(first))
 
 
-def _has_better(trial: Trial, trials: list[Trial]) -> bool:
-    """Return whether a suggestion drops a property that another one makes hold."""
-    cured = {name for other in trials for name in other.finding.cured}
-    return trial.suggestion.price is Price.DROPPED_PROPERTY and trial.failed[0].property in cured
-
-
-def _describe(trial: Trial) -> str:
-    suggestion = trial.suggestion
-    finding = trial.finding
-    if finding.result is not None:
-        return f"{finding.text}. Tried: {finding.result}" if finding.result else suggestion.otherwise
+def _without_verdict(suggestion: Suggestion) -> str:
     if suggestion.is_guess:
         return ""
-    return finding.text if suggestion.change is None else f"{finding.text}. Its trial gave no verdict in time"
+    return suggestion.text if suggestion.change is None else f"{suggestion.text}. Its trial gave no verdict in time"

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Any
 
-from conclave.checking.advice.suggestion import Price, Suggestion
+from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.views import leaders_in
 from conclave.checking.shrinking.changes import Change
 from conclave.language.data.types import CounterType, IntType, MapType, RecordType, Type
@@ -25,27 +25,29 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
         return
     leaders = leaders_in(trace, trace.states[-1])
 
-    clocks = _moving_under_leaders(trace)
-    candidates = []
+    candidates = {}
     for place, value_type, rows in _per_node_numbers(trace, trace.states):
         values = [rows[-1][i] for i in leaders]
-        is_named = _TERM_NAME.search(place) is not None
         histories = [[row[i] for row in rows] for i in leaders]
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
-        # Beside a logical clock, such a number is rather a timestamp, which excuses no second leader.
-        may_be_term = (grows or isinstance(value_type, CounterType)) and not clocks
-        if 1 < len(set(values)) == len(values) and (is_named or may_be_term) and place not in clocks:
-            candidates.append((not is_named, place, values))
+        may_be_term = _TERM_NAME.search(place) or grows or isinstance(value_type, CounterType)
+        if may_be_term and 1 < len(set(values)) == len(values):
+            candidates[place] = " and ".join(map(str, values))
     if not candidates:
         return
 
-    _, place, values = min(candidates, key=lambda entry: entry[0])
+    clocks = _moving_under_leaders(trace)
+    named = [place for place in candidates if _TERM_NAME.search(place) and place not in clocks]
+    if clocks and not named:  # beside a logical clock, such a number is rather a timestamp, which excuses no leader
+        return
+
+    place = next(iter(named or candidates))
     definition = f"def term_of(self, i): return self.{place}"
     text = (
-        f"the leaders differ in {place} ({' and '.join(map(str, values))}). If leaders of different terms may coexist, "
+        f"the leaders differ in {place} ({candidates[place]}). If leaders of different terms may coexist, "
         f"write {definition}; uniqueness then accepts this run, so something else has to stop the older leader"
     )
-    yield Suggestion(text, Change(definition=definition), price=Price.WEAKER_PROPERTY)
+    yield Suggestion(text, Change(definition=definition))
 
 
 def _moving_under_leaders(trace: Trace) -> set[str]:

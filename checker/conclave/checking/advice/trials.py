@@ -1,11 +1,10 @@
 """Checks the models that suggestions describe, in workers, since a compilation cannot be interrupted in time.
 
-A trial first allows only the faults of the counterexamples. That search is small, so it often ends when the whole one
-does not. It also shows that a change removes one bug if further faults lead to another.
+A trial has all the faults that the user asked for. It drops its suggestion unless a property then holds, and also if
+one holds vacuously: such a change passes the check by leaving it nothing to test.
 """
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from contextvars import Context
 from dataclasses import dataclass
@@ -15,11 +14,10 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, InternalError
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.advice.suggestion import Price, Suggestion
+from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
 from conclave.checking.shrinking.changes import Change
-from conclave.checking.shrinking.fault_counts import count_faults, limited_to
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.semantics.requests.request import Request
@@ -34,57 +32,31 @@ _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, Ass
 """The parameters, ``random=True`` and ``prompt=True`` state these."""
 
 
-@dataclass(frozen=True)
-class Finding:
-    """What a trial has shown of the suggestion with this ``text``.
-
-    result: a sentence on the properties that hold; empty if the change does not help, None if that is unknown.
-    cured: those that hold with all the faults that were asked for.
-    """
-
-    text: str
-    result: str | None = None
-    cured: frozenset[str] = frozenset()
-
-
 @dataclass
 class Trial:
-    """A suggestion for the verdicts ``failed`` of a request."""
+    """A suggestion for the verdicts ``failed`` of a request. ``advice`` is the line to print, or empty."""
 
     request: Request
     suggestion: Suggestion
     failed: list[Verdict]
-    finding: Finding
+    advice: str
 
     def serve(self, channel: Channel) -> None:
-        for finding in self._findings(self.suggestion):
-            channel.send(finding)
+        channel.send(self._tried(self.suggestion))
 
-    def _findings(self, suggestion: Suggestion) -> Iterator[Finding]:
-        """Yield findings, each of which replaces the one before."""
+    def _tried(self, suggestion: Suggestion) -> str:
         assert suggestion.change is not None
-        whole = suggestion.change.bind(self._failing_model())
-        fewer = self._fewer_faults(whole)
-        in_part = ""
-        for model in (fewer.bind(whole), whole) if fewer.budgets else (whole,):
-            verdicts = self._check(model)
-            if holding := [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]:
-                in_part = self._describe(suggestion, model, holding)
-                cured = frozenset(verdict.property for verdict in holding if model is whole)
-                yield Finding(suggestion.text, in_part, cured)
-                continue
+        model = suggestion.change.bind(self._failing_model())
+        verdicts = self._check(model)
+        if not verdicts or any(verdict.vacuous for verdict in verdicts):
+            return ""
+        if holding := [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]:
+            return f"{suggestion.text}. Tried: {self._describe(suggestion, model, holding)}"
+        if not all(verdict.is_final for verdict in verdicts):
+            return self.advice
 
-            if not verdicts or not all(verdict.is_final for verdict in verdicts):
-                return
-            other = None if suggestion.retry is None else suggestion.retry(verdicts[0])
-            if other is not None:
-                yield Finding(other.text)
-                yield from self._findings(other)
-            elif in_part and suggestion.price is Price.NOTHING:
-                yield Finding(suggestion.text, f"{in_part}, but not yet with more faults")
-            else:
-                yield Finding(suggestion.text, "")
-            return
+        other = None if suggestion.retry is None else suggestion.retry(verdicts[0])
+        return "" if other is None else self._tried(other)
 
     def _failing_model(self) -> Model:
         """A counterexample may have more early timeouts than the first search, or other nodes."""
@@ -92,15 +64,6 @@ class Trial:
         traces = [verdict.trace for verdict in self.failed if verdict.trace is not None]
         others = tuple(item for trace in traces for item in _differences(model, trace.model).items())
         return Change(others).bind(model) if others else model
-
-    def _fewer_faults(self, changed: Model) -> Change:
-        counts = Counter[str]()
-        for verdict in self.failed:
-            assert verdict.trace is not None
-            trace = verdict.trace
-            counts |= count_faults(trace)
-        budgets = limited_to(counts, trace, self.failed[0].property).budgets
-        return Change(tuple((name, count) for name, count in budgets if changed.parameters[name]))
 
     def _check(self, model: Model) -> list[Verdict]:
         names = [verdict.property for verdict in self.failed]
@@ -133,8 +96,6 @@ class Trial:
         assumed = (one for verdict in holding for one in verdict.assumptions if one.kind not in _NAMED_BY_ADVICE)
         if conditions := dict.fromkeys(one.condition for one in assumed if one.condition):
             limit += f" in runs with {join_with_and(conditions)}"
-        if vacuous := [verdict.property for verdict in holding if verdict.vacuous]:
-            limit += f" ({join_with_and(vacuous)} vacuously)"
         return f"with {join_with_and([suggestion.label, *assignments])}, {names} {verb}{limit}"
 
 
@@ -144,7 +105,7 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
 
 
 def run_trials(trials: Sequence[Trial], deadline: Deadline) -> None:
-    """Note the findings that arrive by the deadline. The cores go to the trials in turn, and to guesses last."""
+    """Note the advice that arrives by the deadline. The cores go to the trials in turn, and to guesses last."""
     waiting = [trial for trial in trials if trial.suggestion.change is not None]
     waiting.sort(key=lambda trial: trial.suggestion.is_guess)
     running: dict[Worker, Trial] = {}
@@ -164,11 +125,11 @@ def run_trials(trials: Sequence[Trial], deadline: Deadline) -> None:
 
 def _collect(worker: Worker, trial: Trial) -> None:
     try:
-        for finding in worker.messages():
-            trial.finding = finding
+        for advice in worker.messages():
+            trial.advice = advice
     except InternalError as bug:  # advice must not cost the verdicts, but the bug has to show
         problem = str(bug).strip().splitlines()[-1]
-        trial.finding = Finding(trial.finding.text, f"its trial met a bug in Conclave, please report it: {problem}")
+        trial.advice = f"{trial.suggestion.text}. Its trial met a bug in Conclave, please report it: {problem}"
     except (ConclaveError, GaveUp):  # the model need not accept the change
         pass
 

@@ -9,9 +9,7 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import Any
 
-from conclave.engines.counterexamples.confirm import strongly_fair
 from conclave.language.classes.marks import RULE_MARK, put_mark
-from conclave.language.election import with_probability_1
 from conclave.language.model import Model
 from conclave.language.rules import RuleMark
 from conclave.semantics.traces.trace_text import join_with_and
@@ -23,14 +21,12 @@ class Change:
 
     budgets: other values of parameters, mostly the numbers of faults.
     removed: the rules that it lacks.
-    strong: the rules that become strongly fair.
     marks: other decorators for some of its methods.
     definition: one more line of its class.
     """
 
     budgets: tuple[tuple[str, int], ...] = ()
     removed: tuple[str, ...] = ()
-    strong: tuple[str, ...] = ()
     marks: tuple[tuple[str, RuleMark], ...] = ()
     definition: str = ""
 
@@ -38,7 +34,7 @@ class Change:
         cls: Any = type(model)
         if self.marks or self.definition:
             cls = self._with_changed_members(cls)
-        if self.removed or self.strong:
+        if self.removed:
             cls = self._with_changed_rules(cls)
         changed: Model = cls(**{**model.parameters, **dict(self.budgets)})
         return changed
@@ -52,8 +48,7 @@ class Change:
         file = f"<{self.definition}>"
         linecache.cache[file] = (0, None, [f"{self.definition}\n"], file)  # the compiler reads the source
         members: dict[str, Any] = {}
-        names = {"__name__": file, "with_probability_1": with_probability_1}
-        exec(compile(self.definition, file, "exec"), names, members)
+        exec(compile(self.definition, file, "exec"), {"__name__": file}, members)
         return members
 
     def _with_changed_rules(self, base: Any) -> Any:
@@ -61,8 +56,7 @@ class Change:
 
         def instantiate(cls: type, /, **parameters: Any) -> Model:
             model: Model = type.__call__(cls, **parameters)
-            kept = (rule for rule in model.rules if rule.name not in self.removed)
-            vars(model)["rules"] = tuple(strongly_fair(rule) if rule.name in self.strong else rule for rule in kept)
+            vars(model)["rules"] = tuple(rule for rule in model.rules if rule.name not in self.removed)
             return model
 
         metaclass = type("WithChangedRules", (type(base),), {"__call__": instantiate})

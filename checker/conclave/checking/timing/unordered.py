@@ -18,10 +18,6 @@ def is_users(rule: Rule) -> bool:
     return rule.function is not None and not rule.function.__module__.startswith("conclave.")
 
 
-def is_random(model: Model, rule: Rule) -> bool:
-    return bool(mark_value(type(model), rule.method).is_random)
-
-
 def is_heartbeat(model: Model, step: TraceStep) -> bool:
     """Return whether a step only sends. The timer of such a timeout runs on, so it is periodic."""
     return bool(step.sent) and {change.variable for change in step.changes} <= budget_names(model)
@@ -40,18 +36,13 @@ def find_overtaking(trace: Trace) -> tuple[str, str] | None:
     expiries = [step for step in expiries if step.rule.expiry is not Expiry.EARLY]
     interpreter = Interpreter(model)
 
-    of_others = Counter[tuple[str, str]]()
-    of_peers = Counter[tuple[str, str]]()
+    pairs = Counter[tuple[str, str]]()
     for step in expiries:
         for other in _running(interpreter, timeouts, step):
-            if unordered.isdisjoint((step.rule.method, other.rule)):
-                continue
-            if other.rule != step.rule.method:
-                of_others[step.rule.method, other.rule] += 1
-            elif _timer_of(step.rule, other) != _timer_of(step.rule, step.step) and not is_random(model, step.rule):
-                of_peers[_timer_of(step.rule, step.step), _timer_of(step.rule, other)] += 1
+            if other.rule != step.rule.method and not unordered.isdisjoint((step.rule.method, other.rule)):
+                pairs[step.rule.method, other.rule] += 1
 
-    return next((pair for pair, _ in (of_others or of_peers).most_common(1)), None)
+    return next((pair for pair, _ in pairs.most_common(1)), None)
 
 
 def _running(interpreter: Interpreter, timeouts: list[Rule], step: TraceStep) -> Iterable[Step]:
@@ -62,11 +53,6 @@ def _running(interpreter: Interpreter, timeouts: list[Rule], step: TraceStep) ->
     if interpreter.timing is not None:
         return interpreter.timing.running_timeouts(step.before)
     return [other for other in interpreter.steps(step.before, timeouts) if interpreter.is_enabled(step.before, other)]
-
-
-def _timer_of(rule: Rule, step: Step) -> str:
-    chosen = (given for declared, given in zip(rule.parameters, step.arguments, strict=True) if not declared.is_random)
-    return f"{rule.method}({', '.join(map(str, chosen))})"
 
 
 def describe_earliness(trace: Trace) -> str:
