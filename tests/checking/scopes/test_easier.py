@@ -53,6 +53,7 @@ class Beats(Election):
     def leader_of(self, i):
         return self.leader[i]
 """
+CAN_BE_TWO = "@temporal\n    def two(self): return EF(self.both)"
 FOLDS, DOES_NOT_FOLD = (define(SOURCE.format(guard=guard))["Beats"] for guard in ("True", "message or i == 0"))
 
 
@@ -107,6 +108,15 @@ def test_a_shorter_stall_only_accompanies_an_unknown(longest: int, scope: str) -
     assert signs(result) == "???" and not result.holds
     assert lines[0].split(maxsplit=2) == ["?", "uniqueness", f"unknown; holds {scope}"]
     assert "  ? 6 further checks" in lines and "choose smaller" not in lines[-1]
+
+
+@pytest.mark.parametrize("claim", ["@reachable\n    def two(self): return self.both()", CAN_BE_TWO])
+def test_what_a_short_stall_cannot_reach_is_not_refuted(claim: str) -> None:
+    """A stall of more than 450 makes node 1 take over beside node 0."""
+    both = "def both(self): return self.is_leader(0) and self.is_leader(1)"
+    model = define(f"{SOURCE.format(guard='message or i == 0')}\n    {both}\n    {claim}\n")["Beats"]
+    result, _ = checked(model(), longest=101, is_endless=False)
+    assert result.verdict("two").outcome is Outcome.UNKNOWN
 
 
 def test_a_given_stall_gets_exactly_its_question() -> None:

@@ -12,7 +12,9 @@ from conclave.checking.asking.unknown import SMALLER
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
+from conclave.language.formulas.formula import is_ctl
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
@@ -41,14 +43,18 @@ class Answers:
         for verdict in (verdict for verdict in found.verdicts if verdict.outcome is not Outcome.UNKNOWN):
             if verdict.outcome is not Outcome.MODEL_ERROR:
                 self.weaker.setdefault(verdict.property, []).insert(0, _weaker_answer(scope, verdict))
-            if scope.stall is None:
+            if scope.stall is None or (has_run(verdict) and _is_branching(request, verdict)):
                 if verdict.outcome is Outcome.VIOLATED and has_run(verdict) and verdict.property not in self.runs:
                     self._add_replayed(request, found, verdict)
             elif has_run(verdict):  # a longer stall may allow a shorter one
                 self.add_run(replace(verdict, is_shortest=False))
-            elif scope.is_enough or not _names_stall(verdict):
+            elif self._is_better_proof(scope, verdict):
                 self.proofs[verdict.property] = verdict
                 self.widest = found
+
+    def _is_better_proof(self, scope: EasierScope, verdict: Verdict) -> bool:
+        known = self.proofs.get(verdict.property, verdict)
+        return verdict.is_proof and (not _names_stall(verdict) or (scope.is_enough and _names_stall(known)))
 
     def _add_replayed(self, request: Request, result: Run, violation: Verdict) -> None:
         from conclave.checking.saved.replaying import replay_saved
@@ -106,6 +112,13 @@ def describe_answers(scope: EasierScope, verdicts: Sequence[Verdict]) -> str:
     return f"{describe_scope(scope.changes)}: {'; '.join(clauses)}" if clauses else ""
 
 
+def _is_branching(request: Request, verdict: Verdict) -> bool:
+    """The run of a CTL formula also says what cannot follow it, and a longer stall adds to what can."""
+    if verdict.outcome is Outcome.MODEL_ERROR:
+        return False
+    return any(is_ctl(formula) for _, formula in select_properties(request.model, [verdict.property]).temporal)
+
+
 def _names_stall(verdict: Verdict) -> bool:
     return any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by)
 
@@ -124,7 +137,7 @@ def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
 
 def _was_cut_short(verdict: Verdict, result: Run) -> bool:
     """What the horizon leaves unknown, a search that was cut short might have decided."""
-    is_stopped = verdict.lacked_resources or verdict.cause is Cause.INTERRUPT
+    is_stopped = verdict.lacked_resources or verdict.cause in (Cause.INTERRUPT, Cause.UNBOUNDED)
     return is_stopped or (verdict.cause is Cause.HORIZON and result.is_cut_short)
 
 

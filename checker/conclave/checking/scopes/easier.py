@@ -99,7 +99,8 @@ class EasierScopes:
                 if not self._found.runs and not self._reports():
                     raise
                 result = all_unknown(request, self._engine, self._stop_for(problem))
-            if not result.lacked_resources and not result.interrupted:
+            lacked_room = self._of_stalls and any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+            if not result.lacked_resources and not result.interrupted and not lacked_room:
                 return result
             for report in self._reports():
                 self._found.include(from_bytes(report.answers, lambda: resized(request.model, {})))
