@@ -104,7 +104,7 @@ class Seesaw(Election):
 def test_a_run_that_ends() -> None:
     found = verdict(Waiting(n=2))
     assert found.reason == ("After step 1 no step is enabled, and no live node leads: nodes 0 and 1 know of no leader.")
-    assert found.why == ("ask(i=0) stays disabled, since step 1 sets asked[0] to True.")
+    assert found.why == "", "no node could lead if ask were enabled"
 
 
 def test_rules_of_a_loop_are_listed() -> None:

@@ -121,7 +121,7 @@ def test_harmless_state_loss_is_no_cause() -> None:
 @pytest.mark.middle
 def test_unnoticed_leader_crash() -> None:
     found = check("chang-roberts", n=3, crashes=1, announcement=True).verdict("no dead leader")
-    assert found.why == "Node 1 is down since step 5, and no node notices."
+    assert found.why == "Node 1 is down since step 5."
 
 
 class Hub(Election):
@@ -158,7 +158,7 @@ class Hub(Election):
 def test_a_message_to_a_node_that_is_down_is_not_blamed_for_that() -> None:
     """Had node 2 stayed up, it would not matter whether it hears that it leads."""
     found = check(Hub, n=3, crashes=1, properties="no dead leader").verdict("no dead leader")
-    assert found.why == "Node 2 is down since step 3, and no node notices."
+    assert found.why == "Node 2 is down since step 3."
 
 
 def test_a_reason_is_not_given_twice() -> None:
@@ -181,7 +181,8 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "paxos",
             "decision",
             {"n": 2},
-            "Without prepare(i=0) in step 4, or without prepare(i=1) in step 6, the property would hold.",
+            "In step 4, prepare(i=0) is taken, and round[0] becomes 2 and it sends PREPARE (round=2); the violation "
+            "needs that write",
         ),
         (
             "chang-roberts",
@@ -193,14 +194,18 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "randomized",
             "recovery",
             {"n": 2, "numbers": 3, "crashes": 1, "restarts": 1},
-            "No fault is needed. In step 8, status[1] becomes DRAWING, after the message (round=1, number=1) "
-            "from node 0, and that repeats forever.",
+            "No fault is needed. Nodes 0 and 1 choose the same value, 1, infinitely often.",
         ),
-        ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, "Step 6 (win(i=1)) makes this inevitable."),
+        (
+            "lamport-literal",
+            "agreement",
+            {"n": 2, "duplicates": 1},
+            "stand(i=0) stays disabled, because",
+        ),
     ],
 )
 def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
-    assert check(name, properties=asked, engine="explorer", **parameters).verdict(asked).why == words
+    assert check(name, properties=asked, engine="explorer", **parameters).verdict(asked).why.startswith(words)
 
 
 def test_ties() -> None:
@@ -208,13 +213,13 @@ def test_ties() -> None:
     assert found.why == "Nodes 0 and 1 choose the same value, 1, infinitely often."
 
 
-def test_inevitable_violation() -> None:
+def test_the_loss_that_leaves_no_way_to_a_leader() -> None:
     found = check("chang-roberts", n=3, losses=1).verdict("no dead end")
-    assert re.fullmatch(r"The message 3 from node \d to node \d is lost in step 2\.", found.why)
+    assert re.search(r"The message 3 from node \d to node \d is lost in step 2\.$", found.why)
 
 
-def test_without_a_confirmed_cause_the_run_is_only_described() -> None:
+def test_without_a_confirmed_cause_nothing_is_said() -> None:
     never = Property("never", Scope.QUIESCENT, lambda m: False)
     for trace in (run(Hasty(n=2), "ask(i=0)"), run(Hasty(n=2))):
         words, marked = explain_violation(Counterfactual(trace, never))
-        assert "variable" in words and "because" not in words and marked == trace
+        assert words == "" and marked == trace

@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
@@ -18,10 +19,9 @@ from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
-from conclave.language.model import Model, State
+from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.interpreter.interpreter import StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.engine_names import REPLAY
@@ -35,6 +35,9 @@ from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, with_waits
 from conclave.semantics.traces.trace_text import join_with_and
+
+if TYPE_CHECKING:
+    from conclave.engines.counterexamples.counterfactual import Counterfactual
 
 _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C. With more, ``--seconds`` is overrun by more."""
@@ -89,7 +92,6 @@ class _Presentation:
         self._temporal = {
             prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in self._selection.temporal
         }
-        self._successors: dict[State, list[StepOutcome]] = {}
         self._limit = _time_limit(result, deadline)
 
     def prepare(self) -> Run:
@@ -154,18 +156,11 @@ class _Presentation:
 
         diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
         model = self._result.model
-        cache = self._successors
-        if diagnosis.model is not None:  # the shrunk run needs larger sizes, for which the cache is not valid
+        if diagnosis.model is not None:  # the shrunk run needs larger sizes
             model = diagnosis.model
-            cache = {}
         if verdict.beyond:
             model = resized(model, size_overrides(verdict.trace.model))
-            cache = {}
         check_deadlines()
-        if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
-            own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
-            if own is not None:
-                return replace(verdict, why="" if diagnosis.needless else own)
 
         from conclave.engines.counterexamples.counterfactual import MAX_SECONDS, Counterfactual
         from conclave.engines.counterexamples.why_violated import UNCONFIRMED, explain_violation
@@ -173,27 +168,30 @@ class _Presentation:
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
         seconds = 0 if is_proved or (verdict.is_almost_sure and random_rules_in_loop(verdict.trace)) else MAX_SECONDS
-        trials = Counterfactual(verdict.trace, target, model, cache, diagnosis.needless, seconds)
+        trials = Counterfactual(verdict.trace, target, model, seconds)
+        timers = _describe_timers(verdict, trials, diagnosis)
+        if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
+            own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
+            if own is not None:
+                return replace(verdict, why=f"{'' if diagnosis.needless else own} {timers}".strip())
+
         explanation, trace = explain_violation(trials)
-        if explanation.startswith(UNCONFIRMED):
-            explanation = f"{explanation} {diagnosis.contrast}".strip()
-        return replace(verdict, why=explanation, trace=trace)
+        contrast = diagnosis.contrast if explanation.startswith(UNCONFIRMED) else ""
+        sentences = (explanation, contrast, timers) if trace.loop_start is None else (timers, explanation, contrast)
+        return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:
         diagnosis = self._diagnoses.get(verdict.property)
-        timers = _describe_timers(verdict, diagnosis or Diagnosis())
-        verdict = replace(verdict, why=f"{verdict.why} {timers}".strip())
         return verdict if diagnosis is None else replace(verdict, why=diagnosis.complete(verdict))
 
 
-def _describe_timers(verdict: Verdict, diagnosis: Diagnosis) -> str:
+def _describe_timers(verdict: Verdict, trials: Counterfactual, diagnosis: Diagnosis) -> str:
     """Say what durations contribute to the run that is shown."""
-    trace = verdict.trace
-    if trace is None or verdict.outcome is not Outcome.VIOLATED or not timing_of(trace.model).has_durations:
+    if verdict.outcome is not Outcome.VIOLATED or not timing_of(trials.trace.model).has_durations:
         return ""
     from conclave.checking.timing.races import describe_race
 
-    return describe_race(trace, verdict.property, needs_late_steps=bool(diagnosis.timing))
+    return describe_race(trials, verdict.property, needs_late_steps=bool(diagnosis.timing))
 
 
 def _with_failover_sum(verdict: Verdict) -> Verdict:

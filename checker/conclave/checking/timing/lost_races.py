@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from conclave.checking.timing.sums import LATE_MESSAGE, Chains, Wait, continued, format_sum, moment_of, total
 from conclave.checking.timing.unordered import is_heartbeat
+from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.properties import Property, Scope
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
@@ -36,12 +37,15 @@ class Race(NamedTuple):
         )
 
 
-def lost_race(trace: Trace, name: str) -> Race | None:
-    """Return the race that best explains a counterexample to the named property."""
-    return next(filter(None, _races(trace, name)), None) if trace.steps else None
+def lost_race(trace: Trace, name: str, trials: Counterfactual | None = None) -> Race | None:
+    """Return the race that best explains a counterexample to the named property.
+
+    With ``trials``, a race against a timer counts only if the violation does not occur once the other side has won.
+    """
+    return next(filter(None, _races(trace, name, trials)), None) if trace.steps else None
 
 
-def _races(trace: Trace, name: str) -> Iterator[Race | None]:
+def _races(trace: Trace, name: str, trials: Counterfactual | None) -> Iterator[Race | None]:
     states = select_properties(trace.model, [name]).states
     invariants = [one for one in states if one.name == name and one.scope is Scope.ALWAYS and not one.is_about_steps]
     ending = _with_end_of_violation(trace, invariants[0]) if invariants else None
@@ -55,7 +59,11 @@ def _races(trace: Trace, name: str) -> Iterator[Race | None]:
         latest = trace.steps[::-1] if trace.loop_start is None else trace.steps[trace.loop_start :]
         steps = [step for step in latest if timing_of(trace.model).has_timer(step.rule)]
     expiries = [step for step in steps if not step.rule.is_clocked_tie and not is_heartbeat(trace.model, step)]
-    yield from (_with_restart(trace, step) for step in expiries[:_MAX_EXPIRIES])
+    # An expiry that comes before the fault which makes the last one harmful has lost no race that matters.
+    last = max((step.number for step in expiries), default=0)
+    fault = max((step.number for step in trace[:last] if step.is_fault_of_environment), default=0)
+    expiries = [step for step in expiries if step.number > fault or trace.loop_start is not None]
+    yield from (_with_restart(trace, step, trials) for step in expiries[:_MAX_EXPIRIES])
     yield ending
 
 
@@ -69,7 +77,7 @@ def _with_end_of_violation(trace: Trace, invariant: Property) -> Race | None:
     return _race(trace, "the second leader arises", longer, f"{_event(longer, last)}, which deposes one,")
 
 
-def _with_restart(trace: Trace, expiry: TraceStep) -> Race | None:
+def _with_restart(trace: Trace, expiry: TraceStep, trials: Counterfactual | None) -> Race | None:
     interpreter = Interpreter(trace.model)
     timer = timing_of(trace.model).timer_of(expiry.rule, expiry.step.arguments)
     assert timer is not None
@@ -80,6 +88,8 @@ def _with_restart(trace: Trace, expiry: TraceStep) -> Race | None:
         return None
     longer = continued(before, lambda state: not moment_of(interpreter, state).waited(timer), held=timer)
     if longer is None:
+        return None
+    if trials and not trials.is_prevented_from(longer.states[-1], expiry.number):
         return None
     harm = f"{expiry.step} expires"
     remedy = f"{_event(longer, longer[-1])}, which would stop or restart it,"

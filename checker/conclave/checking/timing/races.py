@@ -1,18 +1,18 @@
 """Says what the timers of a model with durations contribute to a counterexample.
 
-Each sentence states a fact about the run, which the interpreter has checked: a timer that never expires, one that just
-beats a message, or several that expire in lockstep.
+A timer may just beat a message, or several may expire in lockstep. Each such sentence is tested with the interpreter.
 """
 
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import combinations, islice
+from itertools import combinations
 from random import Random
 
 from conclave.base.errors import ModelFault
 from conclave.checking.timing.lost_races import lost_race
 from conclave.checking.timing.outage_sums import describe_outage
-from conclave.checking.timing.sums import Chains, format_sum
+from conclave.checking.timing.sums import Chains, format_sum, set_back
+from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
@@ -22,24 +22,24 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.waits import has_waits, wait
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.swarm import run_without_faults
 from conclave.semantics.results.outage import TIME_LIMIT
+from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import node_name
 
-_SAMPLED_RUNS = 4
-_SAMPLED_STEPS = 40
 _LUCKY_STEPS = 120
 _SHARE_OF_SHORT_DRAWS = 0.25
 
 
-def describe_race(trace: Trace, name: str, needs_late_steps: bool) -> str:
+def describe_race(trials: Counterfactual, name: str, needs_late_steps: bool) -> str:
     """Return the most telling sentence about the timers of a counterexample to the named property, or ""."""
-    with suppress(ModelFault):  # a view that fails only costs the sentence
+    trace = trials.trace
+    with suppress(ModelFault, ReplayError):  # a view that fails, or a test out of time, only costs the sentence
         if name == TIME_LIMIT:
             return describe_outage(trace)
-        sentence = lost_race(trace, name) if needs_late_steps else next(TimedRun(trace).sentences(name), None)
+        sentences = TimedRun(trace).sentences(name, trials)
+        sentence = lost_race(trace, name, trials) if needs_late_steps else next(sentences, None)
         return str(sentence or _describe_time_since_fault(trace))
     return ""
 
@@ -67,19 +67,17 @@ class TimedRun:
         timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
         self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
 
-    def sentences(self, name: str) -> Iterator[str]:
+    def sentences(self, name: str, trials: Counterfactual) -> Iterator[str]:
         together = "at most one latency apart" if self._clock.latency else "in the same instant"
         for first, second in self._ties():
-            yield f"In every round, {first.step} and {second.step} expire {together}."
-        if race := lost_race(self._trace, name):
+            if not trials.is_eagerly_stuck:  # there, each expiry is heard of before the next
+                yield f"In every round, {first.step} and {second.step} expire {together}."
+        if race := lost_race(self._trace, name, trials):
             yield str(race)
         for step, timer, followed in self.desertions():
-            leader = node_name(self._model, followed)
-            yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
-        if self._is_leaderless_loop():
-            restart = next(self._endless_restarts(), "")
-            if restart and self.reaches_leader():  # otherwise no timing may help
-                yield restart
+            if trials.is_prevented_from(set_back(self._interpreter, step.before, timer), step.number):
+                leader = node_name(self._model, followed)
+                yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
 
     def _leaders(self, state: State) -> list[Plain]:
         if not isinstance(self._model, Election):
@@ -110,16 +108,6 @@ class TimedRun:
     def _followed(self, state: State, node: Plain) -> Plain:
         return self._interpreter.evaluate(lambda m: m.leader_of(node), state)
 
-    def _endless_restarts(self) -> Iterator[str]:
-        expiring = {self._clock.timer_of(step.rule, step.step.arguments) for step in self._loop}
-        for timer in self._clock.timers.values():
-            if timer in expiring or not all(self._moment(step.before).runs(timer) for step in self._loop):
-                continue
-            for step in self._loop:
-                assert step.state is not None
-                if self._moment(step.state).waited(timer) < self._moment(step.before).waited(timer):
-                    yield f"In every round, step {step.number} restarts {_name(timer)}, which thus never expires."
-
     def _ties(self) -> Iterator[tuple[TraceStep, TraceStep]]:
         """Yield the expiries of two processes in a loop without a leader, of which neither need know of the other."""
         if not self._is_leaderless_loop():
@@ -133,12 +121,6 @@ class TimedRun:
 
     def random_expiries(self) -> list[TraceStep]:
         return [step for step, timer in self._expiries if self._moment(step.before).is_random(timer)]
-
-    def reaches_leader(self) -> bool:
-        """Return whether one of a few random runs without faults leads from the loop to a leader."""
-        start = self._loop[0].before
-        runs = (run_without_faults(self._interpreter, start, Random(seed)) for seed in range(_SAMPLED_RUNS))
-        return any(self._leaders(state) for run in runs for state, _ in islice(run, _SAMPLED_STEPS))
 
     def needs_bad_luck(self) -> bool:
         """Return whether the durations of the loop elect no single leader, but other draws of the random ones do."""

@@ -9,5 +9,6 @@ engines.
 * What is false? ``false_parts/`` finds the part of a property or assertion that fails, and ``why_temporal.py``
   describes how a run violates a formula.
 * Why? Start with ``why_violated.py``. It finds candidate causes with ``causality.py`` and ``blame.py``, and reports
-  only those that pass the test in ``counterfactual.py``, on a run that ``rerun.py`` makes.
+  only those that pass the test in ``counterfactual.py``, on a run that ``rerun.py`` makes. What keeps a run from a goal
+  is the subject of ``why_stuck.py``: it tries the run's ``decisions.py`` with ``switches.py`` and ``continuation.py``.
 """

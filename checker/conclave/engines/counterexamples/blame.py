@@ -1,4 +1,4 @@
-"""Attributes a violation to faults, broken links, message reordering or unlucky random choices.
+"""Attributes a violation to faults, broken links or message reordering.
 
 ``FaultEvents`` puts what befalls nodes and messages into words. ``BlameAnalysis`` makes hypotheses of these: each is a
 clause, with the changes to the run that must prevent the violation if the clause is a cause. A fault has several, and
@@ -13,22 +13,18 @@ from typing import NamedTuple
 
 from conclave.engines.counterexamples.causality import CausalGraph, StatePath, link_of, value_at
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.engines.counterexamples.why_temporal import describe_parties, describe_random_choices, describe_zeno
+from conclave.engines.counterexamples.why_temporal import describe_parties
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.faults.partial_sends import unsent
 from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
-from conclave.language.rules import Pace
-from conclave.language.steps import Step
 from conclave.language.timeouts.expansion import slow_link
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.arrows import Arrow, MessageOutcome
 from conclave.semantics.traces.narrator import Narrator
-from conclave.semantics.traces.random_loops import chooses_at_random
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name, printable
 
@@ -38,9 +34,6 @@ MAX_INITIAL_STATES = 2000
 
 MAX_JOINT_FAULTS = 4
 """Number of faults that may be blamed jointly if no single fault is a cause."""
-
-MAX_ESSENTIAL_STEPS = 2
-"""Number of essential loop steps to name."""
 
 MAX_MESSAGES = 4
 """Number of lost messages to test one by one."""
@@ -74,6 +67,12 @@ class FaultEvents:
             name = f"{name}[{value_type.domain.show(value_type.keys[index])}]"
             value_type = value_type.element_type
         return printable(name), value_type
+
+    def describe_value(self, state: State, cell: StatePath, verb: str) -> str:
+        """Return text such as ``voted_for[1] becomes none``."""
+        name, value_type = self.resolve_path(cell)
+        value = value_type.show(value_at(state, cell))
+        return printable(f"{name} {verb} {'empty' if value in ('<>', '{}') else value}")
 
     # Messages.
 
@@ -258,7 +257,6 @@ class BlameAnalysis:
         self.faults = faults
         self.counterfactual = counterfactual
         self.trace = faults.trace
-        self._loop = () if self.trace.loop_start is None else self.trace.steps[self.trace.loop_start :]
 
     def explanations(self) -> list[str]:
         """Return the confirmed explanations, most informative first."""
@@ -268,10 +266,7 @@ class BlameAnalysis:
             in_order = deliver_in_order(self.faults, arrow)
             causes.append([Hypothesis(self.faults.describe_reordering(arrow), (in_order,))])
 
-        # Each kind of explanation says less than the previous one, and is tried only if that finds nothing.
-        confirmed = [*self._unlucky_choices(), *self._confirmed(causes)]
-        confirmed = confirmed or self._joint_faults() or self._contributing_cause(causes)
-        return confirmed or self._essential_steps() or self._point_of_no_return()
+        return self._confirmed(causes) or self._joint_faults()
 
     def _joint_faults(self) -> list[str]:
         """Handle overdetermination: find a minimal set of faults that must all be removed to prevent the violation."""
@@ -292,48 +287,6 @@ class BlameAnalysis:
         if party is not None and self.faults.is_down(fault.state, party):
             return self.faults.describe_downtime(party, fault.number)
         return next((hypothesis.text for hypothesis in self.fault_hypotheses(fault)), "")
-
-    def _contributing_cause(self, causes: Sequence[Sequence[Hypothesis]]) -> list[str]:
-        """Describe the first event without which the property could hold under some schedule or random outcome."""
-        if not self.counterfactual.may_hold(Intervention()):
-            for text, tests in (reason for cause in causes for reason in cause):
-                if self.counterfactual.may_hold(*tests):
-                    return [f"{text}; without that, the property could still hold"]
-        return []
-
-    def _point_of_no_return(self) -> list[str]:
-        """Describe the step that makes the violation inevitable."""
-        number = self.counterfactual.decisive_step()
-        if number is None or number in self.counterfactual.needless:
-            return []
-
-        step = self.trace.steps[number - 1]
-        action = str(step.step)
-        if step.received is not None and step.actor is not None:
-            action = f"{self.faults.name(step.actor)} takes {self.faults.describe_receipt(step.received)}"
-        return [f"step {number} ({action}) makes this inevitable"]
-
-    def _essential_steps(self) -> list[str]:
-        """Describe algorithm steps that every violating loop needs, such as the new ballots of dueling proposers."""
-        occurrences: dict[Step, list[int]] = {}
-        for step in self._loop:
-            is_algorithm = step.rule.timing is not Pace.TICK and not step.is_fault_of_environment
-            # Without a step for which it waits, time would stop, and any property could hold.
-            is_urgent = step.rule.timing is Pace.PROMPT or timing_of(self.trace.model).has_timer(step.rule)
-            if is_algorithm and step.rule.network is None and not is_urgent and not chooses_at_random(step.rule):
-                occurrences.setdefault(step.step, []).append(step.number)
-
-        needed = islice(filter(self.counterfactual.holds_without, occurrences), MAX_ESSENTIAL_STEPS)
-        phrases = []
-        for essential in needed:
-            numbers = occurrences[essential]
-            if len(numbers) == 1:
-                phrases.append(f"{essential} {self.faults.wording.during(numbers[0])}")
-            else:
-                phrases.append(f"{essential} in steps {join_with_and(map(str, numbers))}")
-        if not phrases:
-            return []
-        return [f"without {', or without '.join(phrases)}, the property would hold"]
 
     def remaining_faults(self, reported: Collection[int]) -> list[str]:
         """Explain the faults that are not in ``reported``."""
@@ -432,13 +385,10 @@ class BlameAnalysis:
             yield Hypothesis(text, (Intervention(without=frozenset({crash.number})), keeping(*vital)))
 
     def _crash_hypotheses(self, crash: TraceStep, party: Plain, lost: Sequence[Arrow]) -> Iterator[Hypothesis]:
-        """Yield the ways in which a crash may matter: nobody notices it, or it loses a message."""
+        """Yield the messages that a crash loses."""
         faults = self.faults
         number = crash.number
         without = Intervention(without=frozenset({number}))
-
-        if self._is_leader_crash(crash, party) and self._is_unnoticed(crash, party):
-            yield Hypothesis(f"{faults.describe_downtime(party, number)}, and no node notices", (without,))
 
         missed = [arrow for arrow in reversed(lost) if arrow.message.target == party]
         for arrow in missed if len(missed) <= MAX_MESSAGES else ():
@@ -448,25 +398,9 @@ class BlameAnalysis:
             elif self._is_loss_sufficient(crash, party, arrow):
                 yield Hypothesis(faults.describe_loss(arrow), (without,))
 
-    def _is_leader_crash(self, crash: TraceStep, party: Plain) -> bool:
-        """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
-        view = self.faults.query
-        last = self.trace.states[-1]
-        survivors = (i for i in self.trace.nodes if i != party and view(last, "is_alive", i) is True)
-        was_leader = view(crash.before, "is_leader", party) is True
-        return was_leader or any(view(last, "leader_of", i) == party for i in survivors)
-
     def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:
         """Return an intervention that removes the crash but still loses the message."""
         return Intervention(frozenset({crash}), frozen={arrow.sent: (link_of(self.trace.model, arrow.message),)})
-
-    def _is_unnoticed(self, crash: TraceStep, party: Plain) -> bool:
-        """Return whether all other parties take the same steps without the crash."""
-        run = self.counterfactual.replay_with(Intervention(without=frozenset({crash.number})))
-        replayed = {point.number: point.step for point in run or ()}
-        later = [step for step in self.trace.steps[crash.number :] if step.actor != party]
-        later = [step for step in later if not timing_of(self.trace.model).time_taken(step.rule)]
-        return run is not None and all(replayed.get(step.number) == step.step for step in later)
 
     def _is_loss_sufficient(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:
         """Return whether the party stays down until the message is lost, and that loss alone causes the violation."""
@@ -491,16 +425,6 @@ class BlameAnalysis:
                 if linked and [faults.is_unreachable(state, *pair) for pair in other_pairs] == cuts:
                     yield Hypothesis(faults.describe_partition(i, j, 0), (Intervention(initial=state),))
                     break
-
-    def _unlucky_choices(self) -> list[str]:
-        """Describe the loop's random choices if other outcomes could satisfy the property, or else that time stops."""
-        if not self._loop:
-            return []
-        luck = describe_random_choices(self.trace, self._loop)
-        zeno = describe_zeno(self.trace, self._loop)
-        if luck and self.counterfactual.can_recover_after(self._loop[0].number - 1):
-            return [luck]
-        return [zeno] if zeno else []
 
 
 def deliver_in_order(faults: FaultEvents, arrow: Arrow) -> Intervention:

@@ -53,6 +53,12 @@ class CausalGraph:
         for k, value_type in self._variables.items():
             yield from _diff(value_type, step.before[k], (step.state or step.before)[k], (k,))
 
+    def differences(self, first: State, second: State) -> Iterator[StatePath]:
+        """Yield the cells of the author's variables in which two states differ."""
+        for k, value_type in self._variables.items():
+            if k not in self.links and not self._names[k].startswith("_"):
+                yield from (cell for cell, _ in _diff(value_type, first[k], second[k], (k,)))
+
     @cached_property
     def dependencies(self) -> tuple[Dependency, ...]:
         """All dependencies, in order of the dependent step."""
@@ -69,7 +75,7 @@ class CausalGraph:
             if arrow.end == step.number and step.received == arrow.message and arrow.sent:
                 yield Dependency(step.number, arrow.sent, arrow=arrow)
 
-        for writer, changed in self._live_writes(step.number).items():
+        for writer, changed in self.live_writes(step.number).items():
             relevant = [cell for cell, old in changed.items() if self.behaves_differently(step, {cell: old})]
             yield from (Dependency(step.number, writer, (cell,)) for cell in relevant)
 
@@ -78,7 +84,7 @@ class CausalGraph:
             if not relevant and len(non_link) > 1 and self.behaves_differently(step, non_link):
                 yield Dependency(step.number, writer, tuple(non_link))
 
-    def _live_writes(self, number: int) -> dict[int, dict[StatePath, Plain]]:
+    def live_writes(self, number: int) -> dict[int, dict[StatePath, Plain]]:
         """Map each step before ``number`` to the cells that it wrote last, with their previous values."""
         last_write: dict[StatePath, tuple[int, Plain]] = {}
         for step in self.trace.steps[: number - 1]:
@@ -110,7 +116,7 @@ class CausalGraph:
         """Return, by step, the writes whose undoing makes the last state satisfy the property."""
         last = self.trace.states[-1]
         critical: dict[int, list[StatePath]] = {}
-        for writer, changed in self._live_writes(len(self.trace) + 1).items():
+        for writer, changed in self.live_writes(len(self.trace) + 1).items():
             for cell, old in changed.items():
                 if cell[0] not in self.links and not is_bad(with_values(last, {cell: old})):
                     critical.setdefault(writer, []).append(cell)

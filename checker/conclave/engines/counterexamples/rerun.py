@@ -36,7 +36,7 @@ class Rerun:
 
     def __init__(self, interpreter: Interpreter, points: list[RunPoint], form: Callable[[State], State]) -> None:
         self.points = points
-        self._interpreter = interpreter
+        self.interpreter = interpreter
         self._form = form
         self._added = 0
 
@@ -46,7 +46,7 @@ class Rerun:
 
     def take(self, steps: Iterable[Step], number: int | None = None, frozen: tuple[StatePath, ...] = ()) -> bool:
         """Take the first enabled step, if there is one, and undo its writes to ``frozen``."""
-        outcome = next(filter(None, (self._interpreter.perform(self.state, step) for step in steps)), None)
+        outcome = next(filter(None, (self.interpreter.perform(self.state, step) for step in steps)), None)
         if outcome is None:
             return False
         self._added += number is None
@@ -60,11 +60,11 @@ class Rerun:
         """Take a step after those that it waits for. If it stays disabled, take a similar one, or none."""
         left = step.step
         while not self.take([left], step.number, frozen):
-            if is_wait(left) and (ticks := possible_ticks(self._interpreter, self.state, ticks_of(left))):
-                self.take([wait(self._interpreter.model, ticks)])
-                left = wait(self._interpreter.model, ticks_of(left) - ticks)
+            if is_wait(left) and (ticks := possible_ticks(self.interpreter, self.state, ticks_of(left))):
+                self.take([wait(self.interpreter.model, ticks)])
+                left = wait(self.interpreter.model, ticks_of(left) - ticks)
             elif not self.take(self._awaited_by(step)):
-                clocked = self._interpreter.clocked
+                clocked = self.interpreter.clocked
                 if clocked and step.rule.timing is Pace.TICK and clocked.moment(self.state).has_due_timer:
                     raise ReplayError("time stops at the horizon")
                 self.take(self._similar_to(step), step.number, frozen)
@@ -76,17 +76,17 @@ class Rerun:
         return (step for step in steps if [a.value for a in step.arguments[:2]] == [message.target, message.source])
 
     def due_steps(self) -> Iterator[Step]:
-        return due_steps(self._interpreter, self.state)
+        return due_steps(self.interpreter, self.state)
 
     def _awaited_by(self, step: TraceStep) -> Iterator[Step]:
-        halts = self._interpreter.timing
+        halts = self.interpreter.timing
         if step.rule.timing is Pace.TICK:
             yield from self.due_steps()
         elif step.rule.function is slow_link:
             ends = [argument.value for argument in step.step.arguments]
             yield from (due for due in self.due_steps() if [a.value for a in due.arguments[1::-1]] != ends)
         elif message := step.received:
-            if message.content in value_at(self.state, link_of(self._interpreter.model, message)):
+            if message.content in value_at(self.state, link_of(self.interpreter.model, message)):
                 yield from self.deliveries(message) if not step.rule.is_delivery_optional else ()
         elif halts and step.step in halts.running_timeouts(self.state):
             yield from self._steps(lambda rule: rule.delays_timeouts and rule.network is not None)
@@ -97,9 +97,9 @@ class Rerun:
         given = step.step.arguments
         if step.received is None:
             return (s for s in self._steps(lambda rule: rule.method == step.rule.method) if s.arguments == given)
-        steps = self._interpreter.steps(self.state, [step.rule])
+        steps = self.interpreter.steps(self.state, [step.rule])
         return (s for s in steps if s.arguments[:2] == given[:2] and s.arguments[3:] == given[3:])
 
     def _steps(self, is_wanted: Callable[[Rule], bool]) -> Iterator[Step]:
-        rules = (rule for rule in self._interpreter.model.rules if rule.kind is not RuleKind.FAULT)
-        return self._interpreter.steps(self.state, list(filter(is_wanted, rules)))
+        rules = (rule for rule in self.interpreter.model.rules if rule.kind is not RuleKind.FAULT)
+        return self.interpreter.steps(self.state, list(filter(is_wanted, rules)))

@@ -7,9 +7,10 @@ why fairness allows that, or why the run may end. It then says what the formula 
 These sentences only describe the run. Its causes, such as a fault, are the subject of ``blame.py``.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from conclave.engines.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
+from conclave.engines.counterexamples.continuation import goals_of
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.lifted_bounds import is_lifted
@@ -85,7 +86,7 @@ def _describe_loop_states(
 
 def _refuting_positions(run: ObservedRun, formula: Formula) -> list[int]:
     """Choose few loop positions such that each goal of the formula is false at one of them (greedy set cover)."""
-    goals = [evaluate(run, goal)[run.loop_start :] for goal in _liveness_goals(formula)]
+    goals = [evaluate(run, goal)[run.loop_start :] for goal, _ in goals_of(formula)]
     chosen = []
     while goals:
         position = max(range(len(goals[0])), key=lambda k: sum(not goal[k] for goal in goals))
@@ -95,17 +96,6 @@ def _refuting_positions(run: ObservedRun, formula: Formula) -> list[int]:
         chosen.append(position)
         goals = uncovered
     return sorted(chosen) or [0]
-
-
-def _liveness_goals(formula: Formula) -> Iterator[Formula]:
-    """Yield the state formulas ``p`` of the disjuncts ``F p``, ``FG p`` and ``GF p``."""
-    match formula:
-        case Or(left, right):
-            yield from (*_liveness_goals(left), *_liveness_goals(right))
-        case Implies(_, right):
-            yield from _liveness_goals(right)
-        case Eventually(Always(p)) | Always(Eventually(p)) | Eventually(p) if is_propositional(p):
-            yield p
 
 
 def _describe_end(trace: Trace, observer: Observer, steps: StepWording) -> str:

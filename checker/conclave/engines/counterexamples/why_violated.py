@@ -5,31 +5,27 @@ gives the steps that each event depends on. The candidate causes are the earlier
 reordered messages and timeouts among those steps. A cause follows "because" only if a replay without it avoids both the
 event and the violation (``counterfactual.py``).
 
-Other properties get the causes that ``blame.py`` confirms, and the last change of leader. Start with
-``explain_violation``.
+Other properties get what keeps the run from its goal (``why_stuck.py``), and the faults that ``blame.py`` confirms.
+Start with ``explain_violation``.
 """
 
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from itertools import pairwise
 
 from conclave.base.errors import ConclaveError
 from conclave.engines.counterexamples.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
 from conclave.engines.counterexamples.causality import Dependency, StatePath, value_at, with_values
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.engines.counterexamples.why_temporal import describe_ignored_message
+from conclave.engines.counterexamples.why_stuck import explain_obstacles
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import slow_link
-from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import printable
 
 UNCONFIRMED = "In this run, "
 """Introduces faults of which no trial has shown that they matter."""
@@ -92,87 +88,23 @@ class _Explainer:
         return [*others[:_MAX_REASONS], *clauses]
 
     def explain_run(self) -> list[str]:
-        """Give the confirmed causes. If there are none, or timers lie between them and their effect, give that, too."""
-        causes = self.blame.explanations()[:_MAX_REASONS]
-        if self.counterfactual.needless:
-            return causes
-        if self.trace.fault is not None or not self.faults.wording.names_rules:
-            return causes or self._all_faults()
+        """Say which faults the run needs, and what keeps it from its goal or what it does last."""
+        counterfactual = self.counterfactual
+        obstacles = [] if counterfactual.is_safety else explain_obstacles(counterfactual, self.faults)
+        faults = self.blame.explanations()[:_MAX_REASONS] or self._all_faults()
+        if obstacles or self.trace.fault is not None or not self.faults.wording.names_rules:
+            return [*obstacles, *faults]
 
         steps = [step for step in self.trace[::-1] if not step.is_fault_of_environment]
-        if causes and not timing_of(self.trace.model).has_durations:
-            # Every election ends with disabled steps. They are news only for a node that has started afresh.
-            restarts = {s.actor: s.number for s in self.trace if self.faults.crashed_or_restarted(s) is not None}
-            later = [step for step in steps if step.number > restarts.get(step.actor, len(self.trace))]
-            return causes if self.trace.loop_start is None else [*causes, next(self._blocked_steps(later), "")]
-        live = (step for step in steps if not self.faults.is_down(self.trace.states[-1], step.actor))
-        changes = [step for step in live if self._leadership_change(step, [])]
-        if self.trace.loop_start is not None:
-            changes = [step for step in changes if step.number > self.trace.loop_start] or changes[:1]
-        change = min(changes, key=lambda step: _STOPS not in self._leadership_change(step, []), default=None)
-        effects: list[str] = []
-        if self.trace.loop_start is not None:
-            effects += filter(
-                None, [self._interrupted_work(), self._ignored_at_end(), next(self._blocked_steps(steps), "")]
-            )
-        if change and (not effects or _STOPS in self._leadership_change(change, [])):
-            effects.insert(0, self._describe_event(change, []))
-        return [*(causes or self._all_faults()), *(effects or [self._last_change(steps)])]
-
-    def _interrupted_work(self) -> str:
-        """Name the step that a node has just enabled for itself when it crashes."""
-        interpreter = Interpreter(self.trace.model)
-        plain = [rule for rule in self.trace.model.rules if rule.is_fair and not rule.expiry and not rule.network]
-        for last, crash in pairwise(self.trace):
-            if last.actor is None or self.faults.crashed_or_restarted(crash) != last.actor:
-                continue
-            for step in [*interpreter.steps(crash.before, plain)]:
-                around = (last.before, crash.before, crash.state or crash.before)
-                if [bool(interpreter.perform(state, step)) for state in around] == [False, True, False]:
-                    return f"the crash comes between {last.step} and {step}"
-        return ""
-
-    def _ignored_at_end(self) -> str:
-        """The reason of a verdict names a message that is ignored in a loop."""
-        last = replace(self.trace, loop_start=len(self.trace) - 1)
-        return describe_ignored_message(last, self.faults.wording) if self.trace.loop_start == len(self.trace) else ""
-
-    def _blocked_steps(self, writers: list[TraceStep]) -> Iterator[str]:
-        """Describe the steps of followers that one lasting value disables, and that its initial value would enable."""
-        trace = self.trace
-        interpreter = Interpreter(trace.model)
-        attempt = interpreter.obstacle if interpreter.clocked is None else interpreter.clocked.attempt
-        loop = trace.states[trace.loop_start :]
-        own = (rule for rule in trace.model.rules if rule.is_node_step and rule.is_fair and rule.network is None)
-        blocked = []
-        for rule in (rule for rule in own if rule.actor is not None and rule.name == rule.method):
-            for step in [*interpreter.steps(loop[0], [rule])]:
-                is_leader = self._leads(loop[0], step.arguments[rule.actor or 0].value)
-                blocked += [step] if not is_leader and all(attempt(state, step) for state in loop) else []
-
-        for writer in writers:
-            for cell in self._variables_changed(writer):
-                if all(
-                    value_at(state, cell) == value_at(writer.state, cell) for state in trace.states[writer.number :]
-                ):
-                    blank = with_values(loop[0], {cell: value_at(trace.initial, cell)})
-                    cause = f"step {writer.number} sets {self._describe_value(writer, cell, 'to')}"
-                    yield from (f"{step} stays disabled, since {cause}" for step in blocked if not attempt(blank, step))
+        if not counterfactual.is_safety:
+            loop = self.trace.steps[self.trace.loop_start or 0 :] if counterfactual.goal.comes_and_goes else ()
+            steps = list(filter(counterfactual.goal.is_undone_by, loop))
+        events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
+        return [*faults, next(events, "")]
 
     def _all_faults(self) -> list[str]:
-        faults = (step for step in self.blame.fault_steps() if step.number not in self.counterfactual.needless)
-        texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, faults))))
+        texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, self.blame.fault_steps()))))
         return [UNCONFIRMED + "; ".join(texts[:_MAX_REASONS])] if texts else []
-
-    def _last_change(self, steps: list[TraceStep]) -> str:
-        for step in steps:
-            if cells := self._variables_changed(step):
-                if self.counterfactual.is_invariant:  # the run could go on
-                    return self._describe_event(step, cells)
-                repeats = self.trace.loop_start is not None and step.number > self.trace.loop_start
-                ending = "that repeats forever" if repeats else "the algorithm changes no variable after that step"
-                return f"{self._describe_event(step, cells)}, and {ending}"
-        return "no step of the algorithm changes a variable in this run"
 
     # Events
 
@@ -194,7 +126,7 @@ class _Explainer:
             if not change:
                 return f"{self.faults.name(party)} restarts in step {step.number}"
             trigger = ", when it restarts"
-        elif step.rule.expiry is Expiry.EARLY and step.number not in self.counterfactual.needless:
+        elif step.rule.expiry is Expiry.EARLY:
             trigger = f", when {step.rule.method} expires early"
         elif step.received is not None and step.actor is not None:
             trigger = f", after {self.faults.describe_receipt(step.received)}{self._origin(step)}"
@@ -268,13 +200,7 @@ class _Explainer:
         return ""
 
     def _describe_value(self, step: TraceStep, cell: StatePath, verb: str) -> str:
-        """Return text such as ``voted_for[1] becomes none``."""
-        name, value_type = self.faults.resolve_path(cell)
-        assert step.state is not None
-        value = value_type.show(value_at(step.state, cell))
-        if value in ("<>", "{}"):
-            value = "empty"
-        return printable(f"{name} {verb} {value}")
+        return self.faults.describe_value(step.state or step.before, cell, verb)
 
     def _other_leaders(self, step: TraceStep, events: list[TraceStep]) -> str:
         """Name a node that has always led, or the leaders whose election is not in the new leader's causal past."""
