@@ -119,9 +119,6 @@ class TimedRun:
             if is_close and first.actor != second.actor:
                 yield first, second
 
-    def random_expiries(self) -> list[TraceStep]:
-        return [step for step, timer in self._expiries if self._moment(step.before).is_random(timer)]
-
     def needs_bad_luck(self) -> bool:
         """Return whether the durations of the loop elect no single leader, but other draws of the random ones do."""
         if any(len(self._leaders(step.before)) == 1 for step in self._loop):

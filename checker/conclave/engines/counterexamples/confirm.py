@@ -152,16 +152,6 @@ def strongly_fair(rule: Rule) -> Rule:
     return replace(rule, fairness=Fairness.STRONG, per=FairnessGroup.STEP) if rule.is_fair else rule
 
 
-def rules_owed_by_strong_fairness(trace: Trace) -> list[Rule]:
-    """Return the fair rules with a step that the loop of a run enables, but never takes."""
-    loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
-    observer = Observer(trace.model, loop_growth(trace), is_strong=True)
-    served = {-1, *(observer.fairness_group(step.step) for step in loop)}
-    enabled = (step for taken in loop for step in observer.enabled(taken.before))
-    names = {step.rule for step in enabled if observer.fairness_group(step) not in served}
-    return [rule for rule in trace.model.rules if rule.name in names]
-
-
 def atom_function(atom: Atom) -> Callable[[Any], Any]:
     predicate = atom.predicate
     assert predicate is not None

@@ -79,17 +79,19 @@ class _ObstacleSearch:
                 found.append(decision)
                 yield decision
         if len(found) == 1 and found[0].switch.site.kind is SiteKind.CONDITION:
-            yield from islice(self._decisions_behind(found[0].switch.site), 1)
+            yield from islice(self._decisions_behind(found[0]), 1)
 
-    def _decisions_behind(self, site: Site) -> Iterator[Decision]:
-        """Yield the conditions on the way to the loop that decide a variable of the site, and are obstacles, too."""
+    def _decisions_behind(self, obstacle: Decision) -> Iterator[Decision]:
+        """Yield the obstacles on the way to the loop that decide what a condition reads, or what its step has done."""
+        site = obstacle.switch.site
         names = list(self.interpreter.model.variables)
         read = [names.index(name) for name in attributes_of(site) if name in names]
         for decision in reversed(self._decisions.made_in(self._prefix)):
             if decision.switch.site is site or decision.kind >= Kind.WRITE or decision.effects is None:
                 continue
             effect, other = decision.effects
-            if any(effect.state[k] != other.state[k] for k in read):
+            is_own_work = not obstacle.taken and decision.switch.method == obstacle.switch.method
+            if is_own_work or any(effect.state[k] != other.state[k] for k in read):
                 lead_in = self._prefix[decision.taken[0].number - 1 :]
                 if self._is_obstacle(decision.switch, decision.state, self._counterfactual.schedule, lead_in):
                     yield decision
