@@ -131,8 +131,9 @@ def test_actors_are_searched_with_fewer_faults() -> None:
     verdict = result.verdict("uniqueness")
     assert faults_of(verdict) == ["crash", "restart"]
     assert verdict.why == (
-        "No fault is needed: with crashes=0 restarts=0, a run of 4 steps fails, too. "
-        "Node 1 leads from step 2 on, when it restarts. Node 0 never stops leading."
+        "Node 1 leads from step 2 on, when it restarts, because node 1 crashes in step 1 and loses its volatile state. "
+        "Node 0 never stops leading. Another run needs no fault: with crashes=0 restarts=0, a run of 4 steps fails, "
+        "too."
     )
 
 
@@ -155,7 +156,7 @@ class Overrun(Election):
 def test_a_model_error_after_a_fault_without_a_budget() -> None:
     verdict = check(Overrun, engine="explorer").verdict("no model error")
     assert faults_of(verdict) == ["skip"]
-    assert verdict.why == "No fault is needed: without skip, a run of 4 steps fails, too."
+    assert verdict.why.startswith("The fault skip() happens in step 1. Another run needs no fault: without skip, a run")
 
 
 BUDGETS = {"crash": "crashes", "lose": "losses", "suspect_wrongly": "wrong_suspicions", "crash_store": "store_crashes"}

@@ -122,5 +122,5 @@ def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
 
     assert len(verdict.trace) == tables.reached(SLIPS)[GOAL]
     assert (f"with slips={fewest}, a run of {tables.reached(fewest)[GOAL]} step" in verdict.why) == (fewest < shown)
-    assert verdict.why.startswith("No fault is needed") == (fewest == 0)
-    assert fewest == shown or "happens" not in verdict.why
+    assert ("No fault is needed" in verdict.why) == (shown == 0)
+    assert ("Another run needs no fault" in verdict.why) == (fewest == 0 < shown)

@@ -35,14 +35,12 @@ def is_faultless(trace: Trace) -> bool:
 class Diagnosis:
     """The findings about one counterexample. Each text is a sentence, or empty.
 
-    needless: the faults of a shortest run that a longer one does without, by step number.
-    alternative: describes that longer run.
+    alternative: describes a longer run that does without some faults of a shortest one.
     contrast: says with which lower budgets the property holds.
     timing: says how many early timeouts the violation needs.
     model: the model of the new run, if that is another binding.
     """
 
-    needless: frozenset[int] = frozenset()
     alternative: str = ""
     contrast: str = ""
     timing: str = ""
@@ -56,4 +54,4 @@ class Diagnosis:
             trace.model.parameters.get(rule.bound or "") or rule.function is None for rule in trace.model.rules
         )
         faultless = "No fault is needed." if may_fail and is_faultless(trace) else ""
-        return " ".join(filter(None, [self.alternative, faultless, verdict.why or self.contrast, self.timing]))
+        return " ".join(filter(None, [faultless, verdict.why or self.contrast, self.alternative, self.timing]))

@@ -173,7 +173,7 @@ class _Presentation:
         if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
             own = Narrator.of(verdict.trace.model).explain_invariant(verdict.trace, target)
             if own is not None:
-                return replace(verdict, why=f"{'' if diagnosis.needless else own} {timers}".strip())
+                return replace(verdict, why=f"{own} {timers}".strip())
 
         explanation, trace = explain_violation(trials)
         contrast = diagnosis.contrast if explanation.startswith(UNCONFIRMED) else ""

@@ -12,7 +12,6 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.fault_kinds import kind_of
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.lifted.deletion import Candidate, Shrinker
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
@@ -61,15 +60,12 @@ def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, D
     shortest = _trace_of(verdict)
     other = _trace_of(best)
     needed = count_faults(other)
-    spare = count_faults(shortest) - needed
-    if not spare:
+    if not count_faults(shortest) - needed:
         return verdict, Diagnosis()
 
-    faults = (step for step in shortest if step.is_fault_of_environment)
-    needless = frozenset(step.number for step in faults if kind_of(shortest.model, step.rule) in spare)
-    claim = "No fault is needed" if is_faultless(other) else "Fewer faults suffice"
+    claim = "Another run needs no fault" if is_faultless(other) else "Fewer faults suffice"
     condition = limited_to(needed, shortest, verdict.property).describe_faults() or "with fewer of them"
-    return verdict, Diagnosis(needless, f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
+    return verdict, Diagnosis(f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
 
 
 def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, str]:

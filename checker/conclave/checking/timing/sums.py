@@ -141,7 +141,7 @@ def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | 
     rules = {rule.name: rule for rule in trace.model.rules}
     steps = list(trace.steps)
     while not is_goal(state):
-        state = state if held is None else set_back(interpreter, state, held)
+        state = state if held is None else set_back(interpreter, state, held, ticks=1)
         outcomes = (interpreter.perform(state, step) for step in _latest_steps(interpreter, state, held))
         options = {one.state: one for one in outcomes if one is not None and one.state is not None}
         if not options or len(steps) == len(trace) + _MAX_FURTHER_STEPS:
@@ -152,10 +152,10 @@ def continued(trace: Trace, is_goal: Callable[[State], bool], held: RuleTimer | 
     return replace(trace, steps=tuple(steps), loop_start=None)
 
 
-def set_back(interpreter: Interpreter, state: State, timer: RuleTimer) -> State:
+def set_back(interpreter: Interpreter, state: State, timer: RuleTimer, ticks: int = 0) -> State:
     assert interpreter.clocked is not None
     moment = Moment(interpreter.clocked, state)
-    moment.write(timer.timeout.waited, timer.indices, 1)
+    moment.write(timer.timeout.waited, timer.indices, ticks)
     return tuple(moment.values.values())
 
 

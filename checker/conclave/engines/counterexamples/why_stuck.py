@@ -59,7 +59,9 @@ class _ObstacleSearch:
     def __init__(self, counterfactual: Counterfactual, loop: tuple[TraceStep, ...]) -> None:
         self._counterfactual = counterfactual
         self._goal = counterfactual.goal
-        self._prefix = counterfactual.trace.steps[: len(counterfactual.trace) - len(loop)]
+        prefix = counterfactual.trace.steps[: len(counterfactual.trace) - len(loop)]
+        self._approach = prefix[max((step.number for step in prefix if not is_scheduled(step.rule)), default=0) :]
+        """The way to the loop, from the last fault or optional step on."""
         self.interpreter = SwitchedInterpreter(counterfactual.trace.model)
         self._decisions = Decisions(self.interpreter, self._goal, loop)
 
@@ -86,35 +88,31 @@ class _ObstacleSearch:
         site = obstacle.switch.site
         names = list(self.interpreter.model.variables)
         read = [names.index(name) for name in attributes_of(site) if name in names]
-        for decision in reversed(self._decisions.made_in(self._prefix)):
+        for decision in reversed(self._decisions.made_in(self._approach)):
             if decision.switch.site is site or decision.kind >= Kind.WRITE or decision.effects is None:
                 continue
             effect, other = decision.effects
             is_own_work = not obstacle.taken and decision.switch.method == obstacle.switch.method
             if is_own_work or any(effect.state[k] != other.state[k] for k in read):
-                lead_in = self._prefix[decision.taken[0].number - 1 :]
+                lead_in = [step for step in self._approach if step.number >= decision.taken[0].number]
                 if self._is_obstacle(decision.switch, decision.state, self._counterfactual.schedule, lead_in):
                     yield decision
 
     def _trials(self) -> Iterator[tuple[Decision, State, Schedule]]:
         """Yield each decision with a state and a schedule from which the run misses its goal."""
         counterfactual = self._counterfactual
-        trace = counterfactual.trace
         repeated = self._decisions.in_loop()
         if not self._goal.comes_and_goes and not counterfactual.is_eagerly_stuck:
             # In another order, the run passes its branches and guards. Forcing one would only be a shortcut.
             repeated = [decision for decision in repeated if decision.kind not in (Kind.BRANCH, Kind.GUARD)]
         yield from ((decision, self._goal.loop[0], counterfactual.schedule) for decision in repeated)
 
-        # What the run does after its last fault or optional step may lead it into the loop.
-        prefix = self._prefix
-        origin = max((step.number for step in prefix if not is_scheduled(step.rule)), default=0)
-        if self._goal.comes_and_goes or not prefix[origin:]:
+        if self._goal.comes_and_goes or not self._approach:
             return
-        start, eager = trace.states[origin], eager_schedule(trace.model)
+        start, eager = self._approach[0].before, eager_schedule(counterfactual.trace.model)
         if not counterfactual.attains_goal(counterfactual.rerun_from(start), eager):
             known = {decision.switch[:3] for decision in repeated}
-            earlier = (decision for decision in self._decisions.made_in(prefix[origin:]) if decision.holds_back)
+            earlier = (decision for decision in self._decisions.made_in(self._approach) if decision.holds_back)
             yield from ((decision, start, eager) for decision in earlier if decision.switch[:3] not in known)
 
     def _is_obstacle(self, switch: Switch, start: State, schedule: Schedule, lead_in: Sequence[TraceStep] = ()) -> bool:
