@@ -218,7 +218,7 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
 
     from conclave.command.reports.flow import message_flow
     from conclave.command.reports.folding import routine_steps
-    from conclave.command.reports.sequence.text import diagram_text
+    from conclave.command.reports.sequence.text import flow_text
     from conclave.command.reports.text import trace_text
 
     flow = message_flow(trace)
@@ -233,7 +233,8 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
 
     views = [listed]
     if has_text or diagram or everything or not listed:
-        views.append(diagram_text(replace(trace, remark="") if listed else trace, terminal_width(), folded))
+        drawn = replace(flow, trace=replace(flow.trace, remark="")) if listed else flow
+        views.append(flow_text(drawn, terminal_width(), folded))
     if folded:
         views.append(f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step")
     return PARAGRAPH.join(filter(None, views))

@@ -1,12 +1,19 @@
-"""However many heartbeats a run has, its diagram fits a screen, and shows all that is no routine."""
+"""However often a run repeats its steps, its diagram fits a screen, and shows all that is no routine."""
 
 import re
+from itertools import chain
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import Election, Map, Network, Param, Range, receive, timeout, when
+from conclave import Election, Map, Network, Param, Range, Var, receive, rule, timeout, when
+from conclave.command.reports.flow import message_flow
+from conclave.command.reports.folding import routine_steps
+from conclave.command.reports.sequence.text import diagram_text
+from conclave.command.reports.text import trace_text
 from conclave.command.show import violations_text
+from conclave.language.params import UNLIMITED
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
@@ -66,3 +73,70 @@ def test_rounds_of_heartbeats_fold(rounds, period, counts, crash_at, random):
     folded = sum(map(int, re.findall(r"⋮ (\d+) step", text)))
     assert len(rows) + folded == sum(step.rule != "tick" for step in steps)
     assert "⋮" not in violations_text([verdict], everything=True)
+
+
+class Rotation(Election):
+    """The nodes lead in turn, each in a new epoch, and may tell the next one."""
+
+    tells = Param(False)
+    keeps_log = Param(False)
+
+    epoch = Var(Range(200))
+    log = Map(Range(200), bool)
+    net = Network(Election.Node, carries=Range(200))
+
+    @rule(i=Election.Node)
+    def hand_over(self, i):
+        self.epoch += 1
+        self.log[self.epoch] = self.keeps_log
+        if self.tells:
+            self.net.send(i, (i + 1) % self.n, self.epoch)
+
+    @receive(net)
+    def on_news(self, i, sender, message):
+        pass
+
+    def is_leader(self, i):
+        return self.epoch % self.n == i
+
+
+def run_of(model, beginnings, loop_start=None):
+    """Take for each text the first enabled step whose name begins with it."""
+    interpreter = Interpreter(model)
+    state = initial = next(model.initial_states())
+    steps = []
+    for beginning in beginnings:
+        steps.append(next(step for step in interpreter.enabled_steps(state) if str(step).startswith(beginning)))
+        state = interpreter.perform(state, steps[-1]).state
+    return replay(model, initial, steps, loop_start)
+
+
+def views_of(trace):
+    folded = routine_steps(message_flow(trace))
+    return trace_text(trace, 120, folded), diagram_text(trace, 120, folded)
+
+
+@pytest.mark.parametrize("n", [2, 3, 5])
+@pytest.mark.parametrize(("tells", "keeps_log"), [(False, False), (True, False), (False, True)])
+def test_repeated_changes_of_leader_fold(n, tells, keeps_log):
+    rounds = [[f"hand_over(i={k % n})", *["on_news"] * tells] for k in range(1, 151)]
+    trace = run_of(Rotation(n=n, tells=tells, keeps_log=keeps_log), chain.from_iterable(rounds))
+    listed, drawn = views_of(trace)
+    assert len(listed.splitlines()) < 70 and len(drawn.splitlines()) < 40
+    assert "epoch: 0 → 1" in listed and "epoch: 149 → 150" in listed
+
+
+@pytest.mark.parametrize("loop_start", [None, 0, 60])
+def test_a_repeated_fault_folds_and_a_rare_one_stays(loop_start):
+    flapping = ["crash(i=1)", "restart(i=1)"] * 30
+    model = Rotation(n=3, crashes=UNLIMITED, restarts=UNLIMITED)
+    trace = run_of(model, [*flapping, *flapping[:20], "crash(i=2)", "restart(i=2)", *flapping], loop_start)
+    listed, drawn = views_of(trace)
+    assert len(drawn.splitlines()) < 30
+    assert "crash(i=2)" in listed and "(crash, restart)" in listed.replace("restart, crash", "crash, restart")
+
+
+def test_a_fold_of_partitions_names_only_the_last():
+    model = Rotation(n=3, partitions=UNLIMITED)
+    listed, _ = views_of(run_of(model, ["partition", "heal"] * 50))
+    assert len(listed.splitlines()) < 20

@@ -5,7 +5,7 @@ from collections.abc import Callable, Hashable
 from itertools import groupby
 
 from conclave.base.numerals import plural
-from conclave.command.reports.flow import MessageFlow
+from conclave.command.reports.flow import MessageFlow, step_subject
 from conclave.language.rules import Pace
 from conclave.language.timers import bound_timers
 from conclave.semantics.interpreter.subject import Traits
@@ -20,12 +20,14 @@ _SCREEN = 36
 """If more rows than this remain, steps that only resemble earlier ones are folded, too."""
 _MIN_FOLD = 3
 """Fewer rows are easier to read than a row that stands for them."""
+_MAX_ALIKE = 4
+"""If a node has more periods as leader, or a fault recurs more often, only the first and the last must be shown."""
 _SHOWN_STEPS = 14
 """A folded run of actors shows rare changes as long as it stays within this many steps."""
 
 
 def routine_steps(flow: MessageFlow) -> frozenset[int]:
-    """Return the numbers of the steps to fold. Faults, changes of leadership and the ends of a loop stay."""
+    """Return the numbers of the steps to fold. The ends of a loop stay, as do rare faults and changes of leadership."""
     trace = flow.trace
     rows = {step.number for step in trace} - flow.axis.merged
     if len(rows) <= _LONG_RUN:
@@ -41,20 +43,33 @@ def routine_steps(flow: MessageFlow) -> frozenset[int]:
 
     def by_effect(step: TraceStep) -> Hashable:
         places = tuple(change.place for change in step.changes if change.variable not in timers)
-        return step.rule.name, step.actor, places, tuple((one.target, one.vanished) for one in step.sent)
+        return step.rule.name, step_subject(step), places, tuple((one.target, one.vanished) for one in step.sent)
 
     folded = _repetitions(flow, as_heartbeat)
-    return folded if len(rows - folded) <= _SCREEN else _repetitions(flow, by_effect)
+    if len(rows - folded) > _SCREEN:
+        folded = _repetitions(flow, by_effect)
+    if len(rows - folded) > 3 * _SCREEN:  # each round may write another place, such as the next entry of a log
+        folded = _repetitions(flow, lambda step: (step.rule.name, step_subject(step)))
+    return folded
 
 
 def _landmarks(flow: MessageFlow) -> set[int]:
     trace = flow.trace
-    numbers = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}
-    if trace.loop_start is not None:
-        numbers.add(trace.loop_start + 1)
-    numbers |= {k for span in (*flow.leading, *flow.down, *flow.paused) for k in (span.first, span.last + 1)}
-    # Ticks in a row have the row of the last one.
-    return numbers | {k for k in flow.axis.ticks if flow.axis.first_of(k) in numbers}
+    events = defaultdict[Hashable, list[tuple[int, ...]]](list)
+    for step in trace:
+        if step.is_fault_of_environment:
+            events[step.rule.name, step_subject(step)].append((step.number,))
+    for kind, spans in enumerate((flow.leading, flow.down, flow.paused)):
+        for span in spans:
+            events[kind, span.lane].append((span.first, span.last + 1))
+
+    numbers = {len(trace)} if trace.loop_start is None else {len(trace), trace.loop_start + 1}
+    for alike in events.values():
+        numbers.update(*(alike if len(alike) <= _MAX_ALIKE else (alike[0], alike[-1])))
+    for tick in sorted(flow.axis.merged):  # Ticks in a row have the row of the last one.
+        if tick in numbers:
+            numbers.add(tick + 1)
+    return numbers
 
 
 def _repetitions(flow: MessageFlow, kind_of: Callable[[TraceStep], Hashable]) -> frozenset[int]:
@@ -82,7 +97,8 @@ def _repetitions(flow: MessageFlow, kind_of: Callable[[TraceStep], Hashable]) ->
 def _rare_steps(flow: MessageFlow) -> set[int]:
     """Heartbeats and retries of actors change the same attributes again and again, so a rare change tells most."""
     shown = _landmarks(flow)
-    shown |= {a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)}
+    lost = [a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
+    shown.update(lost[:_SHOWN_STEPS], lost[-1:])
     for numbers in sorted(_steps_by_attribute(flow.trace), key=len):
         if len(shown | numbers) <= _SHOWN_STEPS:
             shown |= numbers

@@ -67,18 +67,22 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
 
     margin = len(str(len(trace)))
     axis = TimeAxis(trace)
+    cut_off = None
     for step in trace:
         if trace.loop_start == step.number - 1:
             yield "loop:", 0
+        cut_off = partitions.get(step.number, cut_off)
         if step.number in axis.merged:
             continue
         if step.number not in folded:
             yield from _step_lines(trace, step, margin, axis)
         elif stretch := describe_fold(trace, step.number, folded, axis):
             yield f"{'⋮':>{margin}}  {stretch}", 0
-        sides = partition_sides(trace.model, step.rule, step.step)
-        if partitions.get(step.number, sides) != sides:
-            yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
+        else:
+            continue
+        if cut_off and (step.number in folded or cut_off != partition_sides(trace.model, step.rule, step.step)):
+            yield f"{'':{margin + 6}}cut off: {cut_off}", margin + 8
+        cut_off = None
 
     if trace.loop_start is not None:
         yield describe_loop(trace), 0

@@ -48,8 +48,11 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
     """Draw the diagram in ``width`` columns, falling back to a list of steps if the lanes do not fit."""
     if timeline := Narrator.of(trace.model).timeline(trace):
         return timeline_diagram(timeline, width)
+    return flow_text(message_flow(trace), width, folded)
 
-    flow = message_flow(trace)
+
+def flow_text(flow: MessageFlow, width: int, folded: frozenset[int]) -> str:
+    trace = flow.trace
     gutter = len(str(len(trace))) + 4
     partitions = wrap_partition_labels(partition_spans(trace), _USUAL_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
@@ -96,6 +99,9 @@ class _TextDiagram:
         self.gutter = gutter
         self.lane_width = lane_width
         self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
+        self.ending: dict[int | None, list[Arrow]] = {}
+        for arrow in flow.arrows:
+            self.ending.setdefault(arrow.end, []).append(arrow)
         self.model = flow.trace.model
         self.width = gutter + lane_width * len(flow.lanes)
 
@@ -215,17 +221,17 @@ class _TextDiagram:
             yield line
 
     def _step_lines(self, step: TraceStep) -> Iterator[list[str]]:
-        arrows = self.flow.arrows
+        arrows = self.ending.get(step.number, [])
         last = len(self.flow.trace.states) - 1
         number = min(step.number, last)
         for arrow in arrows:
-            if arrow.end == step.number and arrow.outcome is MessageOutcome.DROPPED:
+            if arrow.outcome is MessageOutcome.DROPPED:
                 yield from self._lost_message(arrow, step, step.number - 1)
         line = self._blank_line(number)
 
         lane = self.flow.lane_of(step)
         ending_outcomes = (MessageOutcome.RECEIVED, MessageOutcome.LOST)
-        ended = [arrow for arrow in arrows if arrow.end == step.number and arrow.outcome in ending_outcomes]
+        ended = [arrow for arrow in arrows if arrow.outcome in ending_outcomes]
         box = None
         if lane is not None:
             box = self._put_centered(line, lane, self._step_label(step, ended))
@@ -245,7 +251,7 @@ class _TextDiagram:
         for arrow, text in overflow:
             yield from self._overflow_line(arrow, text, step, number)
         for arrow in arrows:
-            if arrow.sent == step.number and arrow.outcome is MessageOutcome.VANISHED:
+            if arrow.outcome is MessageOutcome.VANISHED:
                 yield from self._lost_message(arrow, step, number)
 
     def _put_stars(self, line: list[str], lanes: list[int]) -> list[int]:
