@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time, exact
 from conclave.engines.counterexamples.causality import CausalGraph
 from conclave.language.model import State
@@ -31,6 +32,8 @@ REST = "rest of"
 
 _MAX_FURTHER_STEPS = 120
 """Bounds the time of an explanation. An event that comes later gets no sum."""
+_MAX_TESTED_WAITS = 100
+"""Finding a writer takes experiments. The earlier waits of a longer chain follow only timers and messages."""
 
 
 class Wait(NamedTuple):
@@ -67,18 +70,23 @@ class Chains:
         self._timing = timing_of(trace.model)
         self._interpreter = Interpreter(trace.model)
         self._causes = CausalGraph(trace)
+        self._sent = {arrow.end: arrow.sent for arrow in reversed(self._causes.arrows)}
         self.times = TimeAxis(trace).times
 
     def to(self, number: int, first: int = 0) -> list[Wait]:
         """Return the waits from step ``first`` to a step. The first of them may be only a part of one."""
         chain: list[Wait] = []
+        ends = set[int]()
         writers = {first}
         while number > first:
+            check_deadlines()
             step = self._trace[number - 1]
-            writers.update(self._writers_for(step))
+            if len(chain) < _MAX_TESTED_WAITS:
+                writers.update(self._writers_for(step))
             start, name, timer = self._anchor(step)
-            writers -= {number, *(one.end for one in chain)}
-            may_poll = timer is None or any(one.step == step.step for one in self._trace.steps[: number - 1])
+            ends.add(number)
+            writers = writers - ends
+            may_poll = timer is None or any(one.step == step.step for one in self._before(step))
             latest = max(writers) if may_poll else first
             is_shorter = self.times[start] < self.times[latest]
             if is_shorter or timer is not None:
@@ -92,6 +100,10 @@ class Chains:
             number = start
         return chain[::-1]
 
+    def _before(self, step: TraceStep) -> Iterator[TraceStep]:
+        """Yield the earlier steps, the latest first."""
+        return (self._trace.steps[k] for k in reversed(range(step.number - 1)))
+
     def _writers_for(self, step: TraceStep) -> Iterator[int]:
         """Yield the steps of the algorithm that have written a variable which decides what this step does."""
         names = list(self._trace.model.variables)
@@ -104,11 +116,11 @@ class Chains:
 
     def _anchor(self, step: TraceStep) -> tuple[int, str, RuleTimer | None]:
         """Return the step from which this one has waited, the name of that wait, and its timer."""
-        earlier = self._trace.steps[: step.number - 1][::-1]
+        earlier = self._before(step)
         if timer := self._timing.timer_of(step.rule, step.step.arguments):
             return next((one.number for one in earlier if self._starts(one, timer)), 0), step.rule.method, timer
         if step.rule.kind is RuleKind.RECEIVE:
-            sent = next((arrow.sent for arrow in self._causes.arrows if arrow.end == step.number), 0)
+            sent = self._sent.get(step.number, 0)
             is_late = self.times[step.number] - self.times[sent] > self._timing.latency * self._timing.resolution
             return sent, LATE_MESSAGE if is_late else LATENCY, None
         if self.times[step.number] > self.times[step.number - 1]:
@@ -121,7 +133,7 @@ class Chains:
         before, after = (moment_of(self._interpreter, state) for state in (step.before, step.state))
         return not after.waited(timer) and (before.waited(timer) > 0 or not before.runs(timer))
 
-    def _start_of_lease(self, tick: TraceStep, earlier: Sequence[TraceStep]) -> tuple[int, str, None]:
+    def _start_of_lease(self, tick: TraceStep, earlier: Iterator[TraceStep]) -> tuple[int, str, None]:
         """A tick matters if a ``Timer`` runs out in it."""
         ended = {change.place: change.variable for change in tick.changes if change.after == "0"}
         for step in earlier:

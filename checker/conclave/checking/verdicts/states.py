@@ -9,15 +9,16 @@ and is otherwise *unknown*, with the extent and the remedy from ``stop_reason``.
 from collections.abc import Container, Sequence
 from dataclasses import replace
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for
+from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
@@ -36,11 +37,14 @@ from conclave.semantics.results.verdict import (
     VerdictBuilder,
     never_enabled_rules,
 )
-from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.traces.replay import ReplayError, replay, trace_step
+from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.system import TransitionSystem
 
 _HORIZON_RULES = slice(-len(HORIZONS), None)
 """Where the tables of a search count the pseudo-rules that mark the horizon. Only a system with a horizon has them."""
+_MAX_LATE_STEPS = 2000
+"""A longer run is not replayed after the deadline, since that takes seconds."""
 
 
 def inapplicable_properties(properties: Sequence[Property], system: TransitionSystem) -> dict[str, str]:
@@ -104,9 +108,15 @@ def exploration_result(exploration: Exploration) -> Run:
 
 
 def never_enabled_notes(model: Model, rules: Sequence[RuleStatistics]) -> list[str]:
-    names = ", ".join(never_enabled_rules(model, rules))
-    text = f"rules that were never enabled, and so not checked: {names}{early_timeouts_suffix(model)}"
-    return [NeverEnabledNote(text)] if names else []
+    """A timeout is named apart: its guard may well have held, while its timer was always restarted or stopped."""
+    timed = {rule.name for rule in model.rules if timing_of(model).has_timer(rule)}
+    idle = never_enabled_rules(model, rules)
+    groups = {
+        "rules that were never enabled, and so not checked": [name for name in idle if name not in timed],
+        "timeouts that never expired, and so were not checked": [name for name in idle if name in timed],
+    }
+    suffix = early_timeouts_suffix(model)
+    return [NeverEnabledNote(f"{text}: {', '.join(names)}{suffix}") for text, names in groups.items() if names]
 
 
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
@@ -134,11 +144,24 @@ def violation_verdict(exploration: Exploration, k: int) -> Verdict:
 
     builder = verdict_builder_for(exploration)
     prop = exploration.properties[k]
+    number = int(exploration.search.first_violation[k])
 
     def confirm() -> Verdict:
-        return confirm_violation(builder, prop, exploration.trace(exploration.search.first_violation[k]))
+        if (k, number) not in exploration.counterexamples:
+            exploration.counterexamples[k, number] = _replay_in_time(exploration, number)
+        return confirm_violation(builder, prop, exploration.counterexamples[k, number])
 
-    return unless_spurious(exploration.system, builder, prop, confirm)
+    try:
+        return unless_spurious(exploration.system, builder, prop, confirm)
+    except OutOfTime as problem:
+        return builder.unknown(prop, stop_with_remedy(Cause.TIME, problem))
+
+
+def _replay_in_time(exploration: Exploration, number: int) -> Trace:
+    initial, steps = exploration.path(number)
+    if len(steps) > _MAX_LATE_STEPS and exploration.is_out_of_time:
+        raise OutOfTime(f"out of time before a possible counterexample of {plural(len(steps), 'step')} was replayed")
+    return replay(exploration.model, initial, steps)
 
 
 def stop_reason(exploration: Exploration) -> Stop | None:
@@ -252,10 +275,10 @@ def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stop
         return builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
     # The search records the state but not the step, so the interpreter has to find the error again.
-    initial, steps = exploration.path(exploration.search.error_state)
-    last = replay(exploration.model, initial, steps).states[-1]
-    for outcome in Interpreter(exploration.model).outcomes(last):
+    trace = _replay_in_time(exploration, exploration.search.error_state)
+    for outcome in Interpreter(trace.model).outcomes(trace.states[-1]):
         if outcome.fault is not None:
-            trace = replay(exploration.model, initial, [*steps, outcome.step])
-            return builder.model_error(NO_MODEL_ERROR, outcome.fault, trace)
+            rule = next(rule for rule in trace.model.rules if rule.name == outcome.step.rule)
+            last = trace_step(trace.model, rule, len(trace) + 1, trace.states[-1], outcome)
+            return builder.model_error(NO_MODEL_ERROR, outcome.fault, replace(trace, steps=(*trace, last)))
     raise ReplayError("the explorer reports a model error in a state where the interpreter finds none")

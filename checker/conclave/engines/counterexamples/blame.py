@@ -7,10 +7,12 @@ the most specific one that ``counterfactual.py`` confirms is reported. Start wit
 
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import cache
 from itertools import combinations, islice, product
 from operator import attrgetter
 from typing import NamedTuple
 
+from conclave.base.deadline import GaveUp
 from conclave.engines.counterexamples.causality import CausalGraph, StatePath, link_of, value_at
 from conclave.engines.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.engines.counterexamples.why_temporal import describe_parties
@@ -53,6 +55,8 @@ class FaultEvents:
         """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
         try:
             return None if state is None else self.trace.view(state, view, *arguments)
+        except GaveUp:
+            raise
         except Exception:
             return None  # A broken view only costs an explanation.
 
@@ -120,15 +124,17 @@ class FaultEvents:
     def describe_losses(self, fault: TraceStep, event: TraceStep) -> str:
         """Say what a crash or a partition loses up to ``event``, on one link, preferably of the event's node."""
 
-        def is_cut(state: State | None, message: Message) -> bool:
-            return self.is_down(state, message.target) or self.is_unreachable(state, message.source, message.target)
+        def is_cut(state: State | None, ends: tuple[Plain, ...]) -> bool:
+            return self.is_down(state, ends[1]) or self.is_unreachable(state, *ends)
 
-        lost = []
-        for arrow in self.arrows:
-            is_lost = arrow.outcome in (MessageOutcome.DROPPED, MessageOutcome.VANISHED)
-            since = self.trace[fault.number - 1 : arrow.end] if is_lost and (arrow.end or 0) < event.number else ()
-            if since and not is_cut(fault.before, arrow.message) and all(is_cut(s.state, arrow.message) for s in since):
-                lost.append(arrow.message)
+        @cache
+        def cut_until(*ends: Plain) -> int:
+            """Return the number of the first step after which the fault does not cut a link."""
+            later = () if is_cut(fault.before, ends) else self.trace[fault.number - 1 : event.number]
+            return next((step.number for step in later if not is_cut(step.state, ends)), event.number if later else 0)
+
+        gone = (arrow for arrow in self.arrows if arrow.outcome in (MessageOutcome.DROPPED, MessageOutcome.VANISHED))
+        lost = [a.message for a in gone if fault.number <= (a.end or 0) < cut_until(a.message.source, a.message.target)]
         if not lost:
             return ""
         last = max(reversed(lost), key=lambda message: (message.target == event.actor, message.source == event.actor))

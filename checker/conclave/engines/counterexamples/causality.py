@@ -4,6 +4,7 @@ Dependencies are found by experiment, without analyzing rules: a step depends on
 executes it differently once that write is undone.
 """
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -40,14 +41,17 @@ class CausalGraph:
         self.trace = trace
         self.arrows = arrows_of(trace)
         self._interpreter = Interpreter(trace.model)
-        names = list(trace.model.variables)
-        self._names = names
-        self.links = {names.index(name) for name in trace.model.networks}
+        self._names = list(trace.model.variables)
+        self.links = {self._names.index(name) for name in trace.model.networks}
 
         budgets = budget_names(trace.model)
-        self._variables = {k: trace.model.variables[name] for k, name in enumerate(names) if name not in budgets}
+        self._variables = {k: typ for k, (name, typ) in enumerate(trace.model.variables.items()) if name not in budgets}
         self.writes = {step.number: list(self._writes_of(step)) for step in trace}
         """By step, the cells that it changes, with their previous values."""
+        self._history: dict[StatePath, list[tuple[int, Plain]]] = {}
+        for number, writes in self.writes.items():
+            for cell, old in writes:
+                self._history.setdefault(cell, []).append((number, old))
 
     def _writes_of(self, step: TraceStep) -> Iterator[tuple[StatePath, Plain]]:
         for k, value_type in self._variables.items():
@@ -86,13 +90,11 @@ class CausalGraph:
 
     def live_writes(self, number: int) -> dict[int, dict[StatePath, Plain]]:
         """Map each step before ``number`` to the cells that it wrote last, with their previous values."""
-        last_write: dict[StatePath, tuple[int, Plain]] = {}
-        for step in self.trace.steps[: number - 1]:
-            last_write.update((cell, (step.number, old)) for cell, old in self.writes[step.number])
-
         by_writer: dict[int, dict[StatePath, Plain]] = {}
-        for cell, (writer, old) in last_write.items():
-            by_writer.setdefault(writer, {})[cell] = old
+        for cell, writes in self._history.items():
+            if earlier := bisect_left(writes, (number,)):
+                writer, old = writes[earlier - 1]
+                by_writer.setdefault(writer, {})[cell] = old
         return dict(sorted(by_writer.items()))
 
     def behaves_differently(self, step: TraceStep, earlier: Mapping[StatePath, Plain]) -> bool:
@@ -114,11 +116,10 @@ class CausalGraph:
 
     def critical_writes(self, is_bad: Callable[[State], bool]) -> dict[int, list[StatePath]]:
         """Return, by step, the writes whose undoing makes the last state satisfy the property."""
-        last = self.trace.states[-1]
         critical: dict[int, list[StatePath]] = {}
         for writer, changed in self.live_writes(len(self.trace) + 1).items():
             for cell, old in changed.items():
-                if cell[0] not in self.links and not is_bad(with_values(last, {cell: old})):
+                if cell[0] not in self.links and not is_bad(with_values(self.trace.states[-1], {cell: old})):
                     critical.setdefault(writer, []).append(cell)
         return critical
 
@@ -134,13 +135,12 @@ class CausalGraph:
     def causal_past(self, number: int) -> frozenset[int]:
         """Return the steps that happen before a step in Lamport's sense, including the step itself."""
         past = {number}
+        actors = set[Plain]()
         for step in reversed(self.trace.steps[:number]):
-            if step.number not in past:
-                continue
-            if step.actor is not None:
-                earlier = (s.number for s in reversed(self.trace.steps[: step.number - 1]) if s.actor == step.actor)
-                past.add(next(earlier, step.number))
-            past.update(a.sent for a in self.arrows if a.end == step.number and a.message == step.received)
+            if step.number in past or (step.actor is not None and step.actor in actors):
+                actors.add(step.actor)
+                past.add(step.number)
+                past.update(a.sent for a in self.arrows if a.end == step.number and a.message == step.received)
         return frozenset(past)
 
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import NamedTuple
 
+from conclave.base.deadline import check_deadlines
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -42,11 +43,10 @@ def reorder_trace(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
 
-    shortest = reordered
     if reordered.loop_start is None and reordered.fault is None:
         prefixes = (replace(reordered, steps=reordered.steps[:length]) for length in range(len(reordered)))
-        shortest = next(filter(refutes, prefixes), reordered)
-    return replace(shortest, remark=REORDERED)
+        return replace(next(filter(refutes, prefixes), reordered), remark=REORDERED)
+    return replace(reordered, remark=REORDERED)
 
 
 def count_switches(steps: Sequence[TraceStep]) -> int:
@@ -80,6 +80,7 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
     successors: dict[tuple[State, Step], State | None] = {}
 
     for _ in steps:
+        check_deadlines()
         candidates: dict[tuple[tuple[int, ...], State, int], _Schedule] = {}
         for schedule in beam:
             for actor, queue in enumerate(queues):
@@ -99,14 +100,13 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
                     rival = candidates.get((done, successor, actor), longer)  # it has the same continuations
                     candidates[done, successor, actor] = min(rival, longer)
 
-        totals = [len(queue) for queue in queues]
-        beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, totals), b.order))[:beam_width]
+        beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, queues), b.order))[:beam_width]
 
     complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
     return [steps[k] for k in min(complete).order] if complete else steps
 
 
-def _cost_bound(schedule: _Schedule, totals: Sequence[int]) -> int:
+def _cost_bound(schedule: _Schedule, queues: Sequence[Sequence[int]]) -> int:
     """Return a lower bound on the final cost: each other actor with steps left needs a switch."""
-    progress = enumerate(zip(schedule.done, totals, strict=True))
+    progress = enumerate(zip(schedule.done, map(len, queues), strict=True))
     return schedule.cost + sum(done < total and actor != schedule.last for actor, (done, total) in progress)

@@ -14,7 +14,7 @@ import sys
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
@@ -87,6 +87,8 @@ class Exploration:
     """The driver of the search, if it uses a disk, a checkpoint or a cluster."""
     graph: StateGraph | None = None
     """The state graph, if it was built before the temporal properties ask for it."""
+    counterexamples: dict[tuple[int, int], Trace] = field(default_factory=dict)
+    """The runs that were replayed so far, by the numbers of the property and of the violating state."""
 
     @property
     def model(self) -> Model:

@@ -12,7 +12,7 @@ class AssumptionNote(str):
 
 
 class NeverEnabledNote(str):
-    """Names the rules that a search has found disabled in all states."""
+    """Names the rules that a search has found disabled in all states, or the timeouts that never expire."""
 
 
 class TimeNote(str):

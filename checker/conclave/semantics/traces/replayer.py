@@ -1,6 +1,5 @@
 """``Replayer``: what a subject needs to take the steps of a run again, as they were saved or in another order."""
 
-import math
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any, ClassVar, TypeVar
@@ -14,8 +13,8 @@ T = TypeVar("T")
 
 
 class Replayer(Facet):
-    max_reordered_steps: ClassVar[float] = math.inf
-    """A longer counterexample is shown in the order in which it was found."""
+    max_reordered_steps: ClassVar[int] = 200
+    """A longer counterexample is shown in the order in which it was found. Most of it is folded anyway."""
 
     def speculation(self) -> AbstractContextManager[None]:
         """Return a context for steps from states that may be unreachable. It may abandon its block."""

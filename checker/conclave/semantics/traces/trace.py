@@ -105,7 +105,7 @@ class Trace:
     def __getitem__(self, place: int | slice) -> TraceStep | tuple[TraceStep, ...]:
         return self.steps[place]
 
-    @property
+    @cached_property
     def states(self) -> tuple[State, ...]:
         """The states of the run, starting with the initial one. A step that ends in a model error adds none."""
         return (self.initial, *(step.state for step in self.steps if step.state is not None))

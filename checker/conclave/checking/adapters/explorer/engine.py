@@ -321,7 +321,7 @@ def _state_results(exploration: Exploration) -> Run:
         if exploration.is_out_of_time:
             cancel_alarm()
         with uninterrupted():
-            return replace(exploration_result(exploration), interrupted=True)
+            return replace(exploration_result(exploration), interrupted=not exploration.is_out_of_time)
 
 
 def _persistence_notes(exploration: Exploration) -> list[str]:
