@@ -23,7 +23,6 @@ from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.notes import NeverEnabledNote
-from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
 from conclave.semantics.results.verdict import (
     SEARCH_ON,
@@ -147,6 +146,8 @@ def violation_verdict(exploration: Exploration, k: int) -> Verdict:
     number = int(exploration.search.first_violation[k])
 
     def confirm() -> Verdict:
+        from conclave.semantics.results.refutation import confirm_violation
+
         if (k, number) not in exploration.counterexamples:
             exploration.counterexamples[k, number] = _replay_in_time(exploration, number)
         return confirm_violation(builder, prop, exploration.counterexamples[k, number])

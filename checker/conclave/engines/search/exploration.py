@@ -21,7 +21,6 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import interruptible
 from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
-from conclave.engines.search.eager_runs import reduction_pays_off, with_eager_steps
 from conclave.engines.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
@@ -156,6 +155,8 @@ class Exploration:
         cells = [self.native.layout.unpack(row) for row in states]
         initial = self.system.decode(cells[0])
         if self.system.reduction:
+            from conclave.engines.search.eager_runs import with_eager_steps
+
             cells, labels = with_eager_steps(self.native, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
         return initial, steps
@@ -446,6 +447,8 @@ class _Monitor:
         request.budget.explorer = progress
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
+            from conclave.engines.search.eager_runs import reduction_pays_off
+
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach

@@ -13,14 +13,12 @@ from itertools import groupby, pairwise
 from conclave.base.deadline import check_deadlines
 from conclave.semantics.compiler.branches import DecisionTree
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
-from conclave.semantics.native.eager import add_reduced_step
 from conclave.semantics.native.effects import Effects, emit_effects
 from conclave.semantics.native.errors import plan_error
 from conclave.semantics.native.expressions import NativeTranslator
 from conclave.semantics.native.guards import HorizonFlags, Stage, cheap_first, is_within
 from conclave.semantics.native.kernels.structs import GROUP_BITS, MARK_BIT
 from conclave.semantics.native.layout import StateLayout
-from conclave.semantics.native.normalize import add_normalize
 from conclave.semantics.native.probes import Probe, Probes
 from conclave.semantics.native.short_circuit import emit_short_circuit
 from conclave.semantics.transitions.expr import Expr, Op
@@ -63,6 +61,8 @@ def add_step(
         probes.add_observer(system)
     needs_normalize = system.ignored or any(is_normalized_separately(step, layout) for step in system.instances)
     if system.normalizer is not None and needs_normalize:
+        from conclave.semantics.native.normalize import add_normalize
+
         add_normalize(module, system.normalizer(), layout)
 
     eager = {} if system.reduction is None else system.reduction.eager
@@ -84,6 +84,8 @@ def add_step(
         own = [chunk for first, chunk in chunks.items() if owners[first] == process]
         _add_calls(module, f"internal i64 @step_of_{process}", own, probes is not None)
     if system.reduction is not None:
+        from conclave.semantics.native.eager import add_reduced_step
+
         add_reduced_step(module, system, layout, {first: chunks[first] for first in eager})
 
     if system.normalizer is not None:
