@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import OutOfTime
+from conclave.base.deadline import Cause, GaveUp, OutOfTime
 from conclave.base.numerals import plural
 from conclave.engines.liveness.ctl import ANY_FAULT
 from conclave.engines.liveness.decide import TemporalChecker, TemporalResult, check
@@ -103,6 +103,10 @@ class LabeledGraph(Protocol):
     def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool: ...
 
 
+class TooWideMessages(GaveUp):
+    cause = Cause.UNSUPPORTED
+
+
 class RunGraph:
     """The state graph of a complete exploration, with its labels, fairness constraints and atom values.
 
@@ -140,12 +144,16 @@ class RunGraph:
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
             terms = system.terms
             mark = terms.int(not_due_code(system))
+            upper = [terms.extract(code, 32, 32) if code.high >> 32 else zero for code in codes]
             for k, code in enumerate(codes):
                 if code.high >= mark.high:  # the low bits of a wide message may equal the mark
                     codes[k] = terms.ite(terms.eq(terms.extract(code, 0, 32), mark), terms.int(mark.high - 1), code)
             for k, is_early in early.items():
                 codes[k] = terms.ite(is_early, mark, codes[k])
+                upper[k] = terms.ite(is_early, terms.int(0), upper[k])
             messages = weigh_transitions(exploration, codes, raw.offsets)
+            if any(bits.high for bits in upper):
+                _require_distinct(raw.labels, messages, weigh_transitions(exploration, upper, raw.offsets))
 
         self._split_queues = () if messages is None else tuple(heads)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
@@ -465,6 +473,15 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
             raise OutOfTime.after(request.deadline)
 
     return report
+
+
+def _require_distinct(labels: NDArray[Any], low_bits: NDArray[Any], high_bits: NDArray[Any]) -> None:
+    """A weight has 32 bits. Two messages with the same weight would share their fairness, which hides runs."""
+    steps = np.unique(np.stack([labels, low_bits, high_bits], axis=1), axis=0)
+    if len(np.unique(steps[:, :2], axis=0)) < len(steps):
+        raise TooWideMessages(
+            "fairness cannot tell two messages apart by their first 32 bits; narrow their fields"
+        )
 
 
 def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
