@@ -92,7 +92,8 @@ class Parameter(Expression):
         else:
             fits = isinstance(value, type(default)) and not isinstance(value, bool)
         if not fits:
-            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}")
+            hint = "; in Python, write conclave.UNLIMITED" if self.unlimited and value == "unlimited" else ""
+            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}{hint}")
 
         if isinstance(default, int | Fraction) and not isinstance(default, bool):
             if self.unlimited and value == UNLIMITED:

@@ -62,11 +62,7 @@ class Counterfactual:
     """Evaluates a property on variations of its counterexample."""
 
     def __init__(
-        self,
-        trace: Trace,
-        prop: Property | Formula,
-        model: Model | None = None,
-        seconds: float = MAX_SECONDS,
+        self, trace: Trace, prop: Property | Formula, model: Model | None = None, seconds: float = MAX_SECONDS
     ) -> None:
         """Set up the analysis of one counterexample.
 

@@ -114,7 +114,9 @@ class SwitchedInterpreter(Interpreter):
             values: NamedValues = ()
             if self._inspected and self._inspected[0] is site:
                 frame = sys._getframe(1)
-                values = Scope(site.file, {**frame.f_globals, **frame.f_locals}, self._inspected[1]).read(site.node)[1]
+                scope = Scope(site.file, {**frame.f_globals, **frame.f_locals}, self._inspected[1])
+                with suppress(Exception):  # outside of its frame, a call such as super() fails
+                    values = scope.read(site.node)[1]
             self._visits.append(Visit(site, bool(value), values))
         return not self._applying.value if self._applying and self._applying.site is site else value
 
