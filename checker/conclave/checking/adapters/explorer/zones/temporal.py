@@ -52,7 +52,7 @@ from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
-from conclave.specs.election import elected, goals_of_recovery, has_equal_terms, recovery
+from conclave.specs.election import elected, goals_of_recovery, has_equal_terms, recovery, uniqueness
 from conclave.specs.operation import stability, stays_in_office
 
 _FAILOVER = "failover time"
@@ -114,7 +114,10 @@ class ZoneRuns:
         is_folded = space.automaton.is_folded
         self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
 
-        occasions = (elected, has_equal_terms) if has_leaders(model) else ()
+        occasions = [elected] if has_leaders(model) else []
+        # Saturation keeps terms apart only if something compares them.
+        if occasions and (not space.system.gaps or any(one.python is uniqueness for one in space.system.predicates)):
+            occasions.append(has_equal_terms)
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]
         possible = [conditions.terms.or_(one.value, one.error) for one in wanted]
         values = zones.values([*possible, *(one for alike in conditions.sets for one in alike)])
