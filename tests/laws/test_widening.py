@@ -3,7 +3,7 @@
 import pytest
 
 from conclave.command.main import main
-from tests.laws.question import BOUNDED, VIOLATED, Question, answer
+from tests.laws.question import BOUNDED, PROVED, VIOLATED, Question, answer
 from tests.laws.relations import assert_verdict, require
 from tests.laws.subjects import subject
 from tests.laws.widening import FACTORS, factor_for
@@ -47,7 +47,7 @@ def test_only_a_silent_link_reaches_a_stall_beyond_the_widened_one() -> None:
 
 
 def test_a_silent_link_does_not_refute_a_correct_model() -> None:
-    assert_verdict(subject("cases/adaptive_timeout,n=2").about("uniqueness").widened(4).with_time_to_widen(), BOUNDED)
+    assert_verdict(subject("cases/adaptive_timeout,n=2").about("uniqueness").widened(4).with_time_to_widen(), PROVED)
 
 
 def assert_is_saved_and_replayed(question: Question, capsys: pytest.CaptureFixture[str]) -> None:

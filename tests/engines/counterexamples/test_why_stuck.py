@@ -101,6 +101,21 @@ LEFTOVER = """
         when(not self.is_locked)
         self.is_locked = self.leads[i] = True
 """
+# Termination asks for no more than a leader that is deposed at once.
+BRIEF = """
+    leads = Map(N, bool)
+    has_failed = Var(bool, initial=True)
+
+    @timeout(i=N, after=100)
+    def stand(self, i):
+        when(i == 0 and not self.has_failed)  # here
+        self.leads[i] = True
+
+    @timeout(i=N, after=10)
+    def resign(self, i):
+        when(self.leads[i])
+        self.leads[i] = False
+"""
 # Node 1 would lead without its guard, too, but beside node 0.
 SHORTCUT = """
     leads = Map(N, bool, initial=[True, False])
@@ -131,8 +146,9 @@ SHORTCUT = """
         (DROPPED, "termination", "without effect, because `self.knows_leader` is true"),
         (LEFTOVER, "termination", "release() is taken, and is_locked stays True, because `self.is_online` is false"),
         (SHORTCUT, "handover", "resign(i=0) stays disabled, because `self.is_busy` is true"),
+        (BRIEF, "termination", "stand(i=0) stays disabled, because `self.has_failed` is true"),
     ],
-    ids=["restart", "branch", "idle step", "chain", "guard"],
+    ids=["restart", "branch", "idle step", "chain", "guard", "brief leader"],
 )
 def test_the_line_of_the_mistake_is_named(body: str, name: str, words: str) -> None:
     source = HEAD + body

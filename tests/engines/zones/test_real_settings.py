@@ -107,7 +107,7 @@ def test_too_many_zones_leave_a_partial_answer() -> None:
     result = check("raft-timed", n=3, properties="recovery", memory="40M", **ETCD | {"slow_links": 1})
     recovery = result.verdict("recovery")
     assert not result.holds and "out of memory" in recovery.reason
-    assert any(one.parameters == {"slow_links": 0} and "2010" in one.qualifier for one in recovery.weaker)
+    assert any(one.holds and "2010" in one.qualifier for one in recovery.weaker)
 
 
 @pytest.mark.parametrize("resolution", [0, 1])

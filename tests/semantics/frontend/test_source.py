@@ -106,7 +106,7 @@ def test_decorators_that_change_a_function_are_refused() -> None:
 def test_what_belongs_to_libraries() -> None:
     assert is_foreign(json.dumps, Model)  # type: ignore[arg-type]
     assert is_foreign(pytest.importorskip, Model)  # type: ignore[arg-type]
-    assert is_foreign(compile_model, Model)  # type: ignore[arg-type]
+    assert is_foreign(is_foreign, Model)  # type: ignore[arg-type]
     assert not is_foreign(load, Model)  # type: ignore[arg-type]
 
 

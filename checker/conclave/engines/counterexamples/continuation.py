@@ -46,8 +46,8 @@ class Goal:
         # Of a conjunction, the loop may satisfy some parts.
         missed = [(test, lasts) for test, lasts in wanted if not (all if lasts else any)(map(test, self.loop))]
         self.tests = [test for test, _ in missed]
-        self.must_last = any(lasts for _, lasts in missed)
-        self.comes_and_goes = self.must_last and any(map(self.met_in, self.loop))
+        self.enough_once = {number for number, (_, lasts) in enumerate(missed) if not lasts}
+        self.comes_and_goes = any(map(self.met_in, self.loop))
 
     def met_in(self, state: State) -> set[int]:
         return {number for number, test in enumerate(self.tests) if test(state)}
@@ -124,7 +124,7 @@ def attains(
             met.append(goal.met_in(run.state))
             on_step(bool(met[-1]))
             is_settled = len(met) > settled_steps and set.intersection(*met[-settled_steps:])
-            if met[-1] and (is_settled or not goal.must_last):
+            if is_settled or met[-1] & goal.enough_once:
                 return True
             if len(met) > _MAX_STEPS:
                 return False

@@ -22,6 +22,7 @@ class Kind(IntEnum):
     """How a decision shows in the run. Those that are more often the mistake come first."""
 
     SETBACK = auto()
+    DISTURBANCE = auto()
     IDLE_STEP = auto()
     RESTART = auto()
     BRANCH = auto()
@@ -42,6 +43,10 @@ class Decision:
     effects: tuple[Effect, Effect] | None = None
     """What the step does, and what it would do with the switch."""
     timer: RuleTimer | None = None
+
+    def resembles(self, other: "Decision") -> bool:
+        is_same_step = self.kind is other.kind and self.switch.method == other.switch.method
+        return is_same_step or self.switch.site is other.switch.site
 
     @property
     def holds_back(self) -> bool:
@@ -72,19 +77,19 @@ class Decisions:
                 continue
             if other is None:  # that a step is taken at all is news only if progress is undone
                 if self._goal.comes_and_goes:
-                    yield Decision(Kind.GUARD, switch, step.step, step.before, (step,))
+                    yield Decision(Kind.DISTURBANCE, switch, step.step, step.before, (step,))
             elif site.kind is not SiteKind.RESTART:
                 yield Decision(self._kind_of(site, step), switch, step.step, step.before, (step,), (effect, other))
             elif timer := self._starved_timer(effect, other):
                 yield Decision(Kind.RESTART, switch, step.step, step.before, (step,), (effect, other), timer)
 
     def _kind_of(self, site: Site, step: TraceStep) -> Kind:
-        if site.kind is SiteKind.WRITE:
-            return Kind.WRITE
         if self._is_setting(site):
             return Kind.SETTING
         if self._goal.is_undone_by(step):
             return Kind.SETBACK
+        if site.kind is SiteKind.WRITE:
+            return Kind.WRITE
         return Kind.BRANCH if step.changes or step.sent else Kind.IDLE_STEP
 
     def _is_setting(self, site: Site) -> bool:
@@ -95,7 +100,8 @@ class Decisions:
         clocked = self._interpreter.clocked
         assert clocked is not None
         expiring = {clocked.clock.timer_of(step.rule, step.step.arguments) for step in self._loop}
-        fresh, old = clocked.moment(restarted.state), clocked.moment(unrestarted.state)
+        fresh = clocked.moment(restarted.state)
+        old = clocked.moment(unrestarted.state)
         timers = (timer for timer in clocked.clock.timers.values() if fresh.waited(timer) < old.waited(timer))
         return next((timer for timer in timers if timer not in expiring), None)
 

@@ -34,7 +34,7 @@ class ObstacleWording:
         step, *again = obstacle.taken
         action = "expires" if step.rule.expiry else "is taken"
         event = f"in step {step.number}, {_name(step)} {f'takes {self._receipt(step)}' if step.received else action}"
-        if obstacle.kind is Kind.GUARD:
+        if obstacle.kind is Kind.DISTURBANCE:
             return f"{event}, as in every round; without that step, the run settles"
         if self._site.kind is SiteKind.WRITE:
             return f"{event}{self._difference(step)}; the violation needs that write ({self._line(self._site)})"

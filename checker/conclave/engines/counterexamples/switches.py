@@ -91,7 +91,8 @@ class SwitchedInterpreter(Interpreter):
 
     def attempt(self, state: State, step: Step, switch: Switch | None = None) -> Attempt:
         visits: list[Visit] = []
-        self.switch, self._visits = switch, visits
+        self.switch = switch
+        self._visits = visits
         try:
             is_stopped = self._untimed_obstacle(state, step) is not None
         finally:

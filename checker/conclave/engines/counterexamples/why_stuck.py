@@ -64,13 +64,12 @@ class _ObstacleSearch:
             self._invariants = [holds for holds in self._invariants if self.interpreter.evaluate(holds, state)]
 
     def obstacles(self) -> Iterator[Decision]:
-        """Yield confirmed decisions of different kinds. Those from a guard on count only if there is no other."""
+        """Yield confirmed decisions that do not resemble each other. The weaker kinds count only alone."""
         found: list[Decision] = []
         for decision, start, schedule in sorted(self._trials(), key=lambda trial: trial[0].kind):
             if len(found) == _MAX_OBSTACLES or (found and decision.kind >= Kind.GUARD):
                 break
-            is_news = all(decision.kind != one.kind and decision.switch.site is not one.switch.site for one in found)
-            if is_news and self._is_obstacle(decision.switch, start, schedule):
+            if not any(map(decision.resembles, found)) and self._is_obstacle(decision.switch, start, schedule):
                 found.append(decision)
                 yield decision
         if len(found) == 1 and found[0].switch.site.kind is SiteKind.CONDITION:
@@ -78,11 +77,10 @@ class _ObstacleSearch:
 
     def _decisions_behind(self, obstacle: Decision) -> Iterator[Decision]:
         """Yield the obstacles on the way to the loop that decide what a condition reads, or what its step has done."""
-        site = obstacle.switch.site
         names = list(self.interpreter.model.variables)
-        read = [names.index(name) for name in attributes_of(site) if name in names]
+        read = [names.index(name) for name in attributes_of(obstacle.switch.site) if name in names]
         for decision in reversed(self._decisions.made_in(self._approach)):
-            if decision.switch.site is site or decision.kind >= Kind.WRITE or decision.effects is None:
+            if decision.resembles(obstacle) or decision.kind >= Kind.WRITE or decision.effects is None:
                 continue
             effect, other = decision.effects
             is_own_work = not obstacle.taken and decision.switch.method == obstacle.switch.method
@@ -102,7 +100,8 @@ class _ObstacleSearch:
 
         if self._goal.comes_and_goes or not self._approach:
             return
-        start, eager = self._approach[0].before, eager_schedule(counterfactual.trace.model)
+        start = self._approach[0].before
+        eager = eager_schedule(counterfactual.trace.model)
         if not counterfactual.attains_goal(counterfactual.rerun_from(start), eager):
             known = {decision.switch[:3] for decision in repeated}
             earlier = (decision for decision in self._decisions.made_in(self._approach) if decision.holds_back)

@@ -479,9 +479,7 @@ def _require_distinct(labels: NDArray[Any], low_bits: NDArray[Any], high_bits: N
     """A weight has 32 bits. Two messages with the same weight would share their fairness, which hides runs."""
     steps = np.unique(np.stack([labels, low_bits, high_bits], axis=1), axis=0)
     if len(np.unique(steps[:, :2], axis=0)) < len(steps):
-        raise TooWideMessages(
-            "fairness cannot tell two messages apart by their first 32 bits; narrow their fields"
-        )
+        raise TooWideMessages("fairness cannot tell two messages apart by their first 32 bits; narrow their fields")
 
 
 def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
