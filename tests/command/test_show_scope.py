@@ -122,7 +122,7 @@ def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
 
 @settings(max_examples=50)
 @given(results(), st.sets(st.sampled_from(MINOR), max_size=1))
-def test_only_minor_properties_that_hold_are_folded(result, asked):
+def test_only_minor_properties_without_a_run_are_folded(result, asked):
     text = verdicts_text(result, [name.replace(" ", "_") for name in asked])
     listed = re.findall(r"^  [✓○?] (?!vacuous:)(\D+?)  ", text, re.M)
     vacuous = [name for names in re.findall("○ vacuous: (.*)", text) for name in names.split(", ")]
@@ -130,7 +130,8 @@ def test_only_minor_properties_that_hold_are_folded(result, asked):
     assert "further" not in verdicts_text(result, verbose=True)
     for verdict in result.verdicts:
         name = verdict.property
-        assert name in listed or (name in MINOR and name not in asked and verdict.is_proof)
+        has_no_run = verdict.is_proof or not verdict.is_final
+        assert name in listed or (name in MINOR and name not in asked and has_no_run)
         assert bool(verdict.vacuous) == any(name in line and "vacuous" in line for line in text.splitlines())
 
 

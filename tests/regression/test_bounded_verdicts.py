@@ -188,8 +188,8 @@ def test_a_mutant_that_does_the_same_names_the_limit(conclave: Command) -> None:
 
 
 def test_a_watch_and_a_row_state_the_first_limits(conclave: Command, monkeypatch: pytest.MonkeyPatch) -> None:
-    first = check(MODEL, properties="termination")
+    first = check(MODEL, properties="termination", slow_links=2)  # with one, folding proves it for any stall
     monkeypatch.setenv(WIDENING_SECONDS, "60")
-    wider = check(MODEL, properties="termination")
+    wider = check(MODEL, properties="termination", slow_links=2)
     assert wider.verdict("termination").widening > 1 and summarize(wider) == summarize(first)
     assert [cutoff.text for cutoff in shared_cutoffs([*wider.verdicts, *first.verdicts])] == [FIRST]

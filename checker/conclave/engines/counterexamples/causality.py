@@ -19,6 +19,8 @@ from conclave.semantics.traces.trace_text import budget_names
 
 _MAX_SECONDS = 0.6
 """Each step is executed once for every earlier write. A trace that takes more processor time gets no dependencies."""
+_MAX_STEPS = 400
+"""A longer trace would only use up that time."""
 
 StatePath = tuple[int, ...]
 """A location in a state: a variable's index, followed by indices into its nested maps."""
@@ -69,7 +71,7 @@ class CausalGraph:
         until = thread_time() + _MAX_SECONDS
         found: list[Dependency] = []
         for step in self.trace:
-            if thread_time() > until:
+            if thread_time() > until or len(self.trace) > _MAX_STEPS:
                 return ()
             found += self.dependencies_of(step)
         return tuple(found)
