@@ -96,8 +96,7 @@ class _Presentation:
 
     def prepare(self) -> Run:
         result = self._result
-        verdicts = [self._in_time(self._reordered, verdict) for verdict in result.verdicts]
-        verdicts = [v if v.trace is None else replace(v, trace=with_absolute_counters(v.trace)) for v in verdicts]
+        verdicts = [_denormalize(self._in_time(self._reordered, verdict)) for verdict in result.verdicts]
         verdicts = [self._described(verdict) for verdict in verdicts]
 
         if not self._limit.is_interrupted:  # false parts take little time, and explanations may have used up all
@@ -276,6 +275,12 @@ def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verd
     from conclave.engines.counterexamples.false_parts.finding import with_false_parts
 
     return with_false_parts(verdict, next((prop for prop in properties if prop.name == verdict.property), None))
+
+
+def _denormalize(verdict: Verdict) -> Verdict:
+    if verdict.trace is None:
+        return verdict
+    return replace(verdict, trace=with_absolute_counters(verdict.trace))
 
 
 def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:

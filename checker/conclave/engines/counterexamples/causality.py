@@ -59,6 +59,10 @@ class CausalGraph:
         for k, value_type in self._variables.items():
             yield from _diff(value_type, step.before[k], (step.state or step.before)[k], (k,))
 
+    def sending_step(self, receipt: TraceStep) -> int:
+        """Return the number of the step that has sent what a step receives, or 0 if it was there from the start."""
+        return next((a.sent for a in self.arrows if a.end == receipt.number and a.message == receipt.received), 0)
+
     def differences(self, first: State, second: State) -> Iterator[StatePath]:
         """Yield the cells of the author's variables in which two states differ."""
         for k, value_type in self._variables.items():
@@ -68,10 +72,12 @@ class CausalGraph:
     @cached_property
     def dependencies(self) -> tuple[Dependency, ...]:
         """All dependencies, in order of the dependent step."""
+        if len(self.trace) > _MAX_STEPS:
+            return ()
         until = thread_time() + _MAX_SECONDS
         found: list[Dependency] = []
         for step in self.trace:
-            if thread_time() > until or len(self.trace) > _MAX_STEPS:
+            if thread_time() > until:
                 return ()
             found += self.dependencies_of(step)
         return tuple(found)

@@ -71,9 +71,11 @@ class Decisions:
         effect, visits = self._interpreter.attempt(step.before, step.step)
         actors = frozenset([actor_of(step.rule, step.step)])
         for site, value, _ in dict.fromkeys(reversed(visits)):  # the last decision is the most specific
+            if effect is None or _is_dispatch(site):
+                continue
             switch = Switch(site, value, step.rule.method, actors)
             other = self._interpreter.attempt(step.before, step.step, switch).effect
-            if effect is None or other == effect or _is_dispatch(site):
+            if other == effect:
                 continue
             if other is None:  # that a step is taken at all is news only if progress is undone
                 if self._goal.comes_and_goes:

@@ -60,8 +60,8 @@ class ObstacleWording:
 
     def _receipt(self, step: TraceStep) -> str:
         assert step.received is not None
-        arrows = (arrow for arrow in self._faults.arrows if arrow.end == step.number and arrow.message == step.received)
-        sender = next((self._trace[arrow.sent - 1] for arrow in arrows if arrow.sent), None)
+        sent = self._faults.graph.sending_step(step)
+        sender = self._trace[sent - 1] if sent else None
         origin = f" (sent by {sender.rule.method})" if sender and sender.received is None else ""
         return self._faults.describe_receipt(step.received) + origin
 

@@ -145,8 +145,7 @@ class _Explainer:
 
     def _origin(self, receipt: TraceStep) -> str:
         """Say when a message was sent, if a timeout has sent it, or its receiver has had a timeout or fault since."""
-        arrows = (a for a in self.faults.arrows if a.end == receipt.number and a.message == receipt.received)
-        sent = next((arrow.sent for arrow in arrows), 0)
+        sent = self.causes.sending_step(receipt)
         if sent and self.trace[sent - 1].rule.expiry:
             return f" (sent in step {sent}, when {self.trace[sent - 1].rule.method} expires)"
         for step in self.trace[sent : receipt.number - 1] if sent else ():
