@@ -8,7 +8,7 @@ from conclave import Election, Map, Param, Range, Var, check, timeout
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.checking.timing.sums import Chains
-from conclave.checking.verdicts.states import violation_verdict
+from conclave.checking.verdicts.states import exploration_result, violation_verdict
 from conclave.engines.counterexamples.reordering import reorder_trace
 from conclave.engines.search.exploration import explore
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -84,3 +84,21 @@ def test_a_long_run_is_replayed_once_and_not_after_the_deadline(performed):
     assert violation_verdict(late, 0).cause is Cause.TIME
     assert not performed
     assert violation_verdict(short, 0).outcome is Outcome.VIOLATED
+
+
+class Failing(Countdown):
+    def is_leader(self, i):
+        return i == 0
+
+    @timeout(i=Election.Node, after=1)
+    def period(self, i):
+        if i == 1:
+            self.missed += 1
+            assert self.missed < self.periods
+
+
+def test_a_long_run_to_a_model_error_is_unknown_after_the_deadline():
+    request = Request(Failing(periods=700), "failing", properties=("uniqueness",))
+    exploration = explore(request, request.selection.states)
+    request.deadline.is_cancelled = True
+    assert exploration_result(exploration).verdict("no model error").cause is Cause.TIME

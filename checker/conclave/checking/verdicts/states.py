@@ -276,7 +276,10 @@ def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stop
         return builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
 
     # The search records the state but not the step, so the interpreter has to find the error again.
-    trace = _replay_in_time(exploration, exploration.search.error_state)
+    try:
+        trace = _replay_in_time(exploration, exploration.search.error_state)
+    except OutOfTime as problem:
+        return builder.unknown(NO_MODEL_ERROR, stop_with_remedy(Cause.TIME, problem))
     for outcome in Interpreter(trace.model).outcomes(trace.states[-1]):
         if outcome.fault is not None:
             rule = next(rule for rule in trace.model.rules if rule.name == outcome.step.rule)
