@@ -1,4 +1,4 @@
-"""The table in docs/algorithms.md of what holds under which fault, written from the suites.
+"""The table in docs/models.md of what holds under which fault, written from the suites.
 
 ``python -m tests.test_fault_table`` writes it anew. Each cell needs a configuration with exactly its parameters.
 A suite does not record whether a proof has limits, so the marks ✓ and ◐ come from real checks, within the first limits.
@@ -27,7 +27,7 @@ from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Run
 
-PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
+PAGE = Path(__file__).parent.parent / "docs" / "models.md"
 BEGIN = "<!-- tests/test_fault_table.py writes this part -->\n"
 END = "<!-- end of that part -->\n"
 
@@ -149,7 +149,9 @@ def test_the_marks_of_a_row_are_what_its_checks_find(model: str) -> None:
 
 
 def test_the_suites_record_two_leaders_for_the_faults_of_leases_and_locks() -> None:
-    claimed = set(re.findall(r"`([\w-]+ n=[^`]+)`", PAGE.read_text().partition("## Faults of leases")[2]))
+    claimed = set(
+        re.findall(r"`([\w-]+ n=[^`]+)`", PAGE.read_text().partition("## Faults of leases")[2].partition("\n## ")[0])
+    )
     violating = [one for one in configurations() if one.expected("uniqueness") is Outcome.VIOLATED]
     assert claimed and claimed <= {f"{one.model} {words(one.parameters)}" for one in violating}
 

@@ -152,7 +152,7 @@ def test_the_form_with_a_url_that_the_docs_give(tmp_path: Path) -> None:
     options = ("--quiet", "--no-index", "--no-deps", "--no-build-isolation", "--no-compile", "--target", "there")
     package = f"git+file://{TOP}"
     call(sys.executable, "-m", "pip", "install", *options, package, at=tmp_path)
-    assert (tmp_path / "there" / "conclave" / "docs" / "README.md").exists()
+    assert (tmp_path / "there" / "conclave" / "docs" / "tutorial.md").exists()
     assert (tmp_path / "there" / "conclave" / "py.typed").exists()
     assert {path.name.partition("-")[0] for path in (tmp_path / "there").iterdir()} == {"conclave", "bin"}
     assert "pip install git+URL" in (TOP / "README.md").read_text()

@@ -1,6 +1,6 @@
-"""The README's table of the classic algorithms, written from real checks.
+"""The tables of the classic algorithms in the README, and of their variants in docs/models.md, from real checks.
 
-``python -m tests.test_readme_table`` writes it anew. The suites cannot supply it, since they do not record every
+``python -m tests.test_readme_table`` writes them anew. The suites cannot supply them, since they do not record every
 assumption and bound. Only the proofs for every n come from them. A ◐ has its first limits, which
 do not depend on the machine.
 """
@@ -8,10 +8,11 @@ do not depend on the machine.
 import pytest
 
 from conclave import check
+from conclave.command.terminal import reworded
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
-from tests.regression.suites.test_shipped_claims import CLASSICS, README, recorded_nodes
+from tests.regression.suites.test_shipped_claims import CLASSICS, README, VARIANTS_PAGE, recorded_nodes
 
 BEGIN = "<!-- tests/test_readme_table.py writes this part -->\n"
 END = "<!-- end of that part -->\n"
@@ -40,12 +41,10 @@ def phrase(assumption: Assumption) -> str:
             return "timeouts that are not early wait for the messages in transit"
         case AssumptionKind.EXPIRES:
             return "every timeout expires eventually"
-        case AssumptionKind.TIES_STOP:
-            return "timeouts do not tie forever"
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
             return ""  # the cell has their number
     text = assumption.phrase or str(assumption)
-    return text.replace(" (see longest_stall=)", "").partition("; the resolution")[0]
+    return reworded(text).replace(" (see longest_stall=)", "")
 
 
 def cell(model: str, verdict: Verdict) -> str:
@@ -62,8 +61,12 @@ def cell(model: str, verdict: Verdict) -> str:
 
 
 def title(model: str) -> str:
-    folder = "models/plain" if model in CLASSICS else "models"
-    return f"[{TITLES[model]}]({folder}/{model.replace('-', '_')}.py): `{model}`"
+    folder = "models" if model in CLASSICS else "../models"
+    return f"{TITLES[model]}: [`{model}`]({folder}/{model.replace('-', '_')}.py)"
+
+
+def page_of(model: str):
+    return README if model in CLASSICS else VARIANTS_PAGE
 
 
 def line(*cells: str) -> str:
@@ -78,20 +81,21 @@ def row(model: str) -> str:
     return line(title(model), *(cell(model, verdict) for verdict in verdicts), "; ".join(assumed) or "none")
 
 
-def table() -> str:
+def table(models: list[str]) -> str:
     head = ("algorithm", *PROPERTIES, "assumptions")
-    return line(*head) + line(*["---"] * len(head)) + "".join(map(row, TITLES)) + "\n"
+    return line(*head) + line(*["---"] * len(head)) + "".join(map(row, models)) + "\n"
 
 
 @pytest.mark.parametrize(
     "model", [model if model in TESTED_BY_DEFAULT else pytest.param(model, marks=pytest.mark.full) for model in TITLES]
 )
 def test_a_row_is_what_a_check_finds(model: str) -> None:
-    written = README.read_text().partition(BEGIN)[2].partition(END)[0]
+    written = page_of(model).read_text().partition(BEGIN)[2].partition(END)[0]
     assert row(model) in written, "write it anew: python -m tests.test_readme_table"
 
 
 if __name__ == "__main__":
-    new_table = table()
-    before, _, rest = README.read_text().partition(BEGIN)
-    README.write_text(f"{before}{BEGIN}{new_table}{END}{rest.partition(END)[2]}")
+    for page in (README, VARIANTS_PAGE):
+        new_table = table([model for model in TITLES if page_of(model) == page])
+        before, _, rest = page.read_text().partition(BEGIN)
+        page.write_text(f"{before}{BEGIN}{new_table}{END}{rest.partition(END)[2]}")

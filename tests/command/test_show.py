@@ -85,7 +85,7 @@ def test_verdicts_stay_in_sight_on_a_terminal(
     show_run(bully)
     out = capsys.readouterr().out
     assert out.index("✗ uniqueness") < out.index("Why: ") < out.index("5 more violations")
-    assert out.endswith("\n✗ uniqueness, validity, agreement, no stuck state, recovery, no dead end  ✓ 3 checks\n")
+    assert out.endswith("\n✗ uniqueness, validity, agreement, no stuck state, recovery, no dead end  ✓ 1 check\n")
 
 
 def test_a_property_of_the_model_itself_is_shown_with_its_variables(capsys: pytest.CaptureFixture[str]) -> None:

@@ -24,11 +24,13 @@ from conclave import (
     when,
     within,
 )
+from conclave.command.main import main
 from conclave.command.show_scope import notes_text, scope_text
-from conclave.command.show_verdicts import verdicts_text
+from conclave.command.show_verdicts import shown_verdicts, verdicts_text
 from conclave.command.terminal import wrap_text
 from conclave.language.data.counters import counter_types
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method, Setting
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -106,13 +108,20 @@ def tokens_of(verdict, result):
 @given(results(), st.sampled_from([40, 80, 120]), st.booleans())
 def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
     with patch("conclave.command.terminal.PIPED_WIDTH", width):
-        text = "\n".join(part(result, verbose=verbose) for part in (verdicts_text, scope_text, notes_text))
+        shown = shown_verdicts(result, verbose=verbose)
+        parts = [
+            verdicts_text(result, verbose=verbose),
+            scope_text(result, shown, verbose),
+            notes_text(result, verbose),
+        ]
+        text = "\n".join(parts)
     assert max(map(len, text.splitlines())) <= width
 
-    tokens = {verdict.property: tokens_of(verdict, result) for verdict in result.verdicts}
-    assert sorted(re.findall("<.*?>", text)) == sorted(set().union(*tokens.values()))
+    tokens = {verdict.property: tokens_of(verdict, result) for verdict in shown}
+    environment = {line for line in result.assumptions if "ENVIRONMENT" in line}  # it bears on counterexamples, too
+    assert sorted(re.findall("<.*?>", text)) == sorted(environment.union(*tokens.values()))
 
-    proofs = {verdict.property for verdict in result.verdicts if verdict.is_proof}
+    proofs = {verdict.property for verdict in shown if verdict.is_proof}
     for token in set().union(*(tokens[name] for name in proofs)):
         (line,) = (line for line in re.sub(r"\n {11}", " ", text).splitlines() if token in line)
         named = {name for name in proofs if name in line}
@@ -122,25 +131,43 @@ def test_each_limit_stands_once_and_names_its_verdicts(result, width, verbose):
 
 @settings(max_examples=50)
 @given(results(), st.sets(st.sampled_from(MINOR), max_size=1))
-def test_only_minor_properties_without_a_run_are_folded(result, asked):
+def test_only_minor_properties_that_hold_are_left_out(result, asked):
     text = verdicts_text(result, [name.replace(" ", "_") for name in asked])
-    listed = re.findall(r"^  [✓○?] (?!vacuous:)(\D+?)  ", text, re.M)
-    vacuous = [name for names in re.findall("○ vacuous: (.*)", text) for name in names.split(", ")]
-    assert len(listed) + len(vacuous) + sum(map(int, re.findall(r"(\d) further", text))) == len(result.verdicts)
-    assert "further" not in verdicts_text(result, verbose=True)
+    listed = re.findall(r"^  [✓○?] (\D+?)  ", text, re.M)
+    unlisted = [verdict for verdict in result.verdicts if verdict.property not in listed]
+    assert all(verdict.property in MINOR and verdict.property not in asked for verdict in unlisted)
+    assert sum(map(int, re.findall(r"(\d) further", text))) == sum(not verdict.is_proof for verdict in unlisted)
+    assert text
     for verdict in result.verdicts:
-        name = verdict.property
-        has_no_run = verdict.is_proof or not verdict.is_final
-        assert name in listed or (name in MINOR and name not in asked and has_no_run)
-        assert bool(verdict.vacuous) == any(name in line and "vacuous" in line for line in text.splitlines())
+        assert f" {verdict.property}  " in verdicts_text(result, verbose=True)
+
+
+def test_a_minor_property_is_shown_if_it_alone_has_a_limit():
+    proof = Verdict("uniqueness", Outcome.HOLDS, "", "explorer")
+    limit = (Cutoff(CutoffKind.STALL, "for stalls up to 9"),)
+    minor = replace(proof, property="validity", bounded_by=limit)
+    assert "◐ validity" in verdicts_text(Run(MODEL, "m", {}, (proof, minor)))
+    assert "validity" not in verdicts_text(Run(MODEL, "m", {}, (replace(proof, bounded_by=limit), minor)))
+
+
+@pytest.mark.parametrize("stalls", ["slow_links=0", "slow_links=1"])
+def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
+    main(["run", "raft-timed", "n=2", stalls])
+    _, *lines = filter(None, capsys.readouterr().out.splitlines())
+    beginnings = [line for line in lines if not line.startswith(" " * 11)]
+    assert [line.split()[1] for line in beginnings[:3]] == MAJOR[:3]
+    assert len(beginnings) <= 3 + 4
+    text = " ".join(" ".join(lines).split())
+    assert "longest time without a leader" in text
+    assert not re.search(r"\b(vacuous|resolution|zones?|ties?|outages?|further checks)\b", text)
 
 
 def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():
     result = check(Knocking, properties=["termination", "served"])
     assert result.holds and not any(verdict.vacuous for verdict in result.verdicts)
-    text = f"{scope_text(result)}\n{notes_text(result)}"
+    text = f"{scope_text(result, result.verdicts)}\n{notes_text(result)}"
     assert "serial < 3" not in text + verdicts_text(result)
-    assert re.search("✓ no model error +holds", verdicts_text(result))
+    assert re.search("✓ no model error +holds", verdicts_text(result, verbose=True))
     assert "any number of early timeouts" in text and "at most 1 early" not in text
 
 

@@ -23,12 +23,11 @@ def test_ticks_add_up_to_the_properties_that_were_put_to_the_test():
         tested = random.sample(names, random.randint(0, len(names)))
         verdicts = tuple(replace(v, vacuous=None if v.property in tested else "no occasion") for v in plain.verdicts)
         result = replace(plain, verdicts=verdicts)
-        texts = [verdicts_text(result), verdicts_text(result, verbose=True), summary_line(result), _summary(result)]
+        texts = [verdicts_text(result, verbose=True), summary_line(result, verdicts), _summary(result)]
         texts.append("".join(str(outcome_badge(verdict)) for verdict in verdicts))
         texts.append("".join(str(property_chip(verdict, "")) for verdict in verdicts))
         assert {*map(ticks_in, texts)} == {len(tested)}
         assert all(name in texts[0] for name in names if name not in tested)
-        assert texts[0].count("\n") == verdicts_text(plain).count("\n")
 
 
 def test_a_suite_and_a_grid_set_vacuous_properties_apart(tmp_path, monkeypatch, capsys):

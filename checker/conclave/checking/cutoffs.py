@@ -86,7 +86,7 @@ def _of_early_timeouts(model: Model, proof: Verdict) -> Iterator[Cutoff]:
 
 
 def _of_ticks(model: Model, proof: Verdict) -> Iterator[Cutoff]:
-    """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/timed-runs.md``."""
+    """Whole ticks lose no run, except with drift and with timers that nearly tie; see ``docs/time.md``."""
     timing = timing_of(model)
     has_drift = timing.has_durations and isinstance(model, Clocks) and model.drift
     if proof.skips_near_ties or (has_drift and model.parameters[RESOLUTION] == AUTOMATIC):

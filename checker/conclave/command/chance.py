@@ -86,7 +86,7 @@ def run(args: argparse.Namespace) -> int:
         notes += notes_on_first_budget(result)
         if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):
             notes.append("the model does not claim agreement; --until elected asks only for a live leader")
-        print("\n" + join_lines([scope_text(result), labeled("note", *notes)]))
+        print("\n" + join_lines([scope_text(result, result.verdicts), labeled("note", *notes)]))
     announce_report(args)
 
     if result.chances is not None and result.chances.is_certain:

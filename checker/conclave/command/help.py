@@ -4,7 +4,7 @@ import argparse
 import sys
 
 from conclave.command.common import EXIT_OK, Subcommands
-from conclave.command.manual.pages import Section, page_groups, pages
+from conclave.command.manual.pages import GROUPS, Section, pages
 from conclave.command.manual.topics import Answer, exact_answer, find_topic
 
 
@@ -25,7 +25,7 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     """Show the topic. ``args.build_parser`` knows the options of the commands."""
     topic = " ".join(args.topic).strip()
-    if not topic:
+    if topic.lower() in ("", "index", "readme"):
         _list_pages()
         return EXIT_OK
 
@@ -39,10 +39,10 @@ def run(args: argparse.Namespace) -> int:
 
 def _list_pages() -> None:
     width = max(map(len, pages()))
-    for heading, group in page_groups().items():
+    for heading, names in GROUPS.items():
         print(heading)
-        for page in group:
-            print(f"  {page.page:<{width}}  {page.heading}")
+        for name in names.split():
+            print(f"  {name:<{width}}  {pages()[name].heading}")
         print()
     print("conclave help WORD shows a page, or the definition of a word. conclave COMMAND --help lists the options.")
 

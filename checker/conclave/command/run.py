@@ -326,9 +326,10 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
         print()
     else:
         from conclave.command.show import show_run
+        from conclave.command.show_verdicts import shown_verdicts
 
         show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
-        if result.bounded:
+        if any(verdict.bounded_by for verdict in shown_verdicts(result, args.property, args.verbose or args.all)):
             _remark_on_limits(args, result)
         if result.holds and args.engine != EVERY_N:
             _suggest_faults(args, result)

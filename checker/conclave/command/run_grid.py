@@ -18,7 +18,7 @@ from conclave.command.as_json import cutoffs_as_list, run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
-from conclave.command.terminal import colorize, wrap_text
+from conclave.command.terminal import colorize, reworded, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
 from conclave.regression.suites.check_suites import SuiteOptions
@@ -108,7 +108,7 @@ def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     if any(cell.run is not None and cell.run.failover for cell in cells):
         yield "a number is the longest time without a leader, from the start or the last leader or fault"
     if any(cell.run is not None and cell.run.failover and cell.run.failover.excludes_ties for cell in cells):
-        yield "where ties can prolong an outage without end, it is about the outages without a tie"
+        yield "if nodes can time out together again and again, it leaves out the failovers in which they do"
 
     yield from _grouped(holding, _scope)
     if args.require_proof and (bounded := [cell for cell in cells if cell.bounded_by]):
@@ -133,7 +133,9 @@ def _scope(cell: Cell) -> list[str]:
 def _assumed(cells: list[Cell]) -> Iterator[str]:
     """Assumptions that differ only in their numbers share a line."""
     proofs = {cell.label: [v for v in cell.run.verdicts if v.is_proof] for cell in cells if cell.run is not None}
-    phrases = {label: [a.phrase for v in own for a in v.assumptions if a.phrase] for label, own in proofs.items()}
+    phrases = {
+        label: [reworded(a.phrase) for v in own for a in v.assumptions if a.phrase] for label, own in proofs.items()
+    }
     forms = {phrase: re.sub(r" \d[\d.]*\b", " …", phrase) for own in phrases.values() for phrase in own}
     counts = Counter(forms.values())
     shared = {phrase: f"{form}, depending on the cell" for phrase, form in forms.items() if counts[form] > 1}

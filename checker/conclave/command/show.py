@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 from conclave.base.numerals import format_count, plural
 from conclave.command.show_scope import join_lines, notes_text, scope_text
-from conclave.command.show_verdicts import summary_line, verdicts_text
-from conclave.command.terminal import colorize, fits_terminal, terminal_width, wrap_text
+from conclave.command.show_verdicts import shown_verdicts, summary_line, verdicts_text
+from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -55,6 +55,7 @@ def show_run(
     verbose: print all verdicts, sizes and statistics.
     """
     verbose = verbose or everything
+    listed = shown_verdicts(result, asked, verbose)
     violated, shown = counterexamples(result, everything, printed)
     witnesses = [verdict for verdict in result.verdicts if verdict.has_witness]
     if everything:
@@ -77,7 +78,7 @@ def show_run(
         _outage_text(result, diagram) if everything else "",
         _failover_text(result, everything),
         join_lines(hints),
-        join_lines([scope_text(result, verbose), notes_text(result, verbose)]),
+        join_lines([scope_text(result, listed, verbose), notes_text(result, verbose)]),
         _statistics_text(result) if verbose else "",
     ]
     text = PARAGRAPH.join(filter(None, parts))
@@ -91,7 +92,7 @@ def show_run(
         print()
         show_chances(result.chances)
     if not fits_terminal(text):
-        print(f"\n{summary_line(result)}")
+        print(f"\n{summary_line(result, listed)}")
     sys.stdout.flush()
 
 
@@ -120,7 +121,7 @@ def _failover_text(result: Run, everything: bool) -> str:
     if failover is None or failover.trace is None or not (everything or failover.time is None):
         return ""
     run = _format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
-    return f"the longest time without a leader: {failover}{PARAGRAPH}{run}"
+    return f"the longest time without a leader: {reworded(str(failover))}{PARAGRAPH}{run}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:

@@ -71,11 +71,11 @@ class FaultDisplay:
 
         # The lines are wrapped before they get colors, whose codes take no room.
         if self._has_columns():
-            result += f"; the time is{without_ties}" if without_ties else ""
+            result += f"; the time applies{reworded(without_ties)}" if without_ties else ""
             text = wrap_text(result, f"  {row.sign} {names}", len(names) + 4)
         else:
             names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
-            result += f"; {_OUTAGE}: {row.outage}" if row.outage else ""
+            result += reworded(f"; {_OUTAGE}: {row.outage}") if row.outage else ""
             text = wrap_text(f"{names}: {result}", f"  {row.sign} ", _INDENT)
         text = text.replace(row.sign, colorize(row.sign, row.outcome), 1)
 
@@ -111,7 +111,7 @@ def _limits(table: FaultTable) -> Iterator[str]:
     rows = list(filter(_claims_something, table.rows))
     covered = {row.fault: row.covered for row in rows}
     # An unfinished row may not have got to naming its assumptions, so it is no exception to those of the others.
-    assumed = {row.fault: row.assumed for row in rows if row.assumed or not row.undecided}
+    assumed = {row.fault: [*map(reworded, row.assumed)] for row in rows if row.assumed or not row.undecided}
     for label, by_row in (("covered", covered), ("assumed", assumed)):
         yield labeled(label, *map(printable, named_lines(phrases_by_subject(by_row), list(by_row))))
 

@@ -4,14 +4,17 @@ Each verdict contributes phrases, which come from its ``extent`` and its ``assum
 not about all verdicts of its block, it names those that it is about.
 """
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.command.terminal import labeled, reworded
+from conclave.command.show_verdicts import is_shipped
+from conclave.command.terminal import ON_TIME, labeled, reworded
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.covering import describe_limits
+from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
-from conclave.semantics.results.notes import AssumptionNote, DetailNote, TimeNote
+from conclave.semantics.results.notes import AssumptionNote, DetailNote, NeverEnabledNote, TimeNote
 from conclave.semantics.results.scope_text import Method, describe_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -19,31 +22,35 @@ Phrases = dict[str, tuple[str, ...]]
 """For each phrase, the names of the properties or rows that it is about."""
 
 
-def scope_text(result: Run, verbose: bool = False) -> str:
-    """Format the blocks "covered" for the proofs, "searched" for what is unknown, and "assumed"."""
-    proofs = [v for v in result.verdicts if v.outcome is not Outcome.UNKNOWN and v.trace is None]
-    unknown = [v for v in result.verdicts if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
+def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> str:
+    """Format the blocks "covered" for the shown proofs, "searched" for what is unknown, and "assumed"."""
+    proofs = [v for v in shown if v.outcome is not Outcome.UNKNOWN and v.trace is None]
+    unknown = [v for v in shown if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
+    assumed = _assumed(result, proofs, verbose)
     if not proofs and not unknown:  # a run needs no scope
-        return join_lines([labeled("searched", _effort(result, result.verdicts)), _assumed(result, proofs)])
+        return join_lines([labeled("searched", _effort(result, result.verdicts, verbose)), assumed])
 
     stated: set[str] = set()
     blocks = []
     for label, verdicts in (("covered", proofs), ("searched", unknown)):
         runs = _phrases(verdicts, lambda verdict: _runs(verdict, result, verbose), stated)
         limits = _phrases(verdicts, lambda verdict: describe_limits(verdict, result.verdicts), stated)
-        names = [verdict.property for verdict in (result.verdicts if stated else verdicts)]
+        names = [verdict.property for verdict in (shown if stated else verdicts)]
         lines = [*named_lines(joined(runs), names), *named_lines(limits, names)]
-        if lines and not stated and (effort := _effort(result, verdicts)):
+        if lines and not stated and (effort := _effort(result, verdicts, verbose)):
             lines[0] += f" ({effort})"
         stated |= {*runs, *limits}
         blocks.append(labeled(label, *lines))
-    return join_lines([*blocks, _assumed(result, proofs)])
+    return join_lines([*blocks, assumed])
 
 
 def notes_text(result: Run, verbose: bool = False) -> str:
-    """Format the notes that ``scope_text`` does not state. Details come only with ``verbose``."""
+    """Format the notes that neither the verdicts nor ``scope_text`` state. Details come only with ``verbose``."""
+    details = (DetailNote, NeverEnabledNote) if is_shipped(result) else (DetailNote,)
     notes = [note for note in result.remarks if not isinstance(note, AssumptionNote | TimeNote)]
-    lines = [reworded(note) for note in notes if verbose or not isinstance(note, DetailNote)]
+    if result.failover is not None:
+        notes.remove(result.failover.note)
+    lines = [reworded(note) for note in notes if verbose or not isinstance(note, details)]
     if unclaimed := unclaimed_among(type(result.model), [verdict.property for verdict in result.verdicts]):
         lines.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
     return labeled("note", *dict.fromkeys(lines))
@@ -105,21 +112,33 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
         yield from extent.details
 
 
-def _assumptions(verdict: Verdict) -> Iterator[str]:
-    for one in verdict.assumptions:
-        yield one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.phrase
+def _assumptions(verdict: Verdict, verbose: bool) -> list[str]:
+    """Return a phrase for each assumption. Unless ``verbose``, they are plain, and those on time share a line."""
+    phrases = [one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.phrase for one in verdict.assumptions]
+    if verbose:
+        return phrases
+
+    delays = next((one.text for one in verdict.assumptions if one.kind is AssumptionKind.LATENCY), "")
+    phrases = [reworded(phrase) for phrase in phrases if phrase != delays]
+    if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):  # its own line has the length
+        delays = re.sub(r"stalls for up to \S+ \(.+?\)", "may stall", delays)
+    timing = [delays, ON_TIME] if ON_TIME in phrases else [delays]
+    return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase != ON_TIME)]
 
 
-def _assumed(result: Run, proofs: Sequence[Verdict]) -> str:
+def _assumed(result: Run, proofs: Sequence[Verdict], verbose: bool) -> str:
     """What the environment of a program assumes also bears on its counterexamples, so it needs no proof."""
-    phrases = _phrases(proofs, _assumptions, set())
-    general = [line for line in result.assumptions if line not in phrases]
+    phrases = _phrases(proofs, lambda proof: _assumptions(proof, verbose), set())
+    own = {one.text for v in result.verdicts for one in v.assumptions if one.kind is not AssumptionKind.ENVIRONMENT}
+    general = [line for line in result.assumptions if line not in own and line not in phrases]
     return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))
 
 
-def _effort(result: Run, verdicts: Sequence[Verdict]) -> str:
+def _effort(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:
     """Return the size of the largest search behind the verdicts, and the time of the whole check."""
     states, unit = max(((verdict.extent.states or 0, verdict.extent.unit) for verdict in verdicts), default=(0, ""))
+    if unit == "zone" and not verbose:
+        unit = "symbolic state"
     parts = [plural(states, unit)] if states else []
     timed = next((note for note in result.notes if isinstance(note, TimeNote)), None)
     if timed is not None:

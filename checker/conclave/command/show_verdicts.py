@@ -18,7 +18,7 @@ from conclave.semantics.results.election_properties import (
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.outage import WITHOUT_TIES
-from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outcome, Run, Verdict
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
@@ -28,18 +28,36 @@ _MAX_REASON = 200
 """A longer reason for an unknown goes below the verdicts, as does one that several share."""
 
 
-def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = False) -> str:
-    """Format the verdicts. ``asked``: the properties that the user has named. ``verbose``: fold none."""
-    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
-    minor = {NO_MODEL_ERROR.name, *election_property_names(type(result.model))}
-    minor -= {*MAIN_PROPERTIES, *map(normalize_property_name, asked)}
+def shown_verdicts(result: Run, asked: Collection[str] = (), verbose: bool = False) -> list[Verdict]:
+    """Return the verdicts to print, in order. ``asked``: the properties that the user has named.
+
+    A minor property that holds is left to ``verbose``, unless it is all there is, or alone keeps the result from
+    being a proof.
+    """
+    minor = _minor_properties(result, asked)
     verdicts = sorted(result.verdicts, key=lambda v: _PLACES[v.outcome] if v.property in minor else 0)
-    folded = {v.property: v for v in verdicts if v.property in minor and v.outcome is Outcome.HOLDS}
-    if verbose or len(folded) == 1:
-        folded = {}
+    essential = [v for v in verdicts if v.property not in minor or v.outcome is not Outcome.HOLDS]
+    if verbose or not essential:
+        return verdicts
+    if all(v.outcome is Outcome.HOLDS and not v.bounded_by for v in essential):
+        return [v for v in verdicts if v.property not in minor or v.bounded_by]
+    return essential
+
+
+def _minor_properties(result: Run, asked: Collection[str]) -> set[str]:
+    standard = {NO_MODEL_ERROR.name, *election_property_names(type(result.model))}
+    return standard - {*MAIN_PROPERTIES, *map(normalize_property_name, asked)}
+
+
+def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = False) -> str:
+    """Format the ``shown_verdicts``, the warnings, and the reasons for what is unknown."""
+    verdicts = shown_verdicts(result, asked, verbose)
+    minor = _minor_properties(result, asked)
     open_minor = [v.property for v in verdicts if v.property in minor and not v.is_final]
     if verbose or len(open_minor) == 1:
         open_minor = []
+    listed = [verdict for verdict in verdicts if verdict.property not in open_minor]
+    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
 
     unknown: dict[str, list[str]] = {}
     for verdict in verdicts:
@@ -50,26 +68,24 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
 
     # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
-    for verdict in verdicts:
-        if verdict.property in folded or verdict.property in open_minor:
-            continue
+    for verdict in listed:
         status = colorize(verdict.outcome.value, verdict.outcome)
         if verdict.weaker:
             status += f"; {describe_weaker(verdict.weaker)}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
             status += _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict)
-        if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
+        if is_shipped(result):
             status = status.replace(" (see is_rightful)", "")
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
+        if verdict.failover is not None and verdict.is_proof:
+            lines.append(wrap_text(reworded(verdict.failover.note), " " * (width + 6), width + 6))
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
     if open_minor:
         lines.append(f"  {mark(Outcome.UNKNOWN)} {plural(len(open_minor), 'further check')}")
-    if folded:
-        lines += _folded_lines(folded.values())
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
 
     if below:
@@ -78,8 +94,13 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     return "\n".join(lines)
 
 
-def summary_line(result: Run) -> str:
-    """Name the properties that do not hold, and count those that hold and are not vacuous."""
+def is_shipped(result: Run) -> bool:
+    """Return whether the model comes with Conclave, so that hints on editing it are of no use."""
+    return type(result.model).__module__.startswith("conclave.models.")
+
+
+def summary_line(result: Run, shown: Collection[Verdict]) -> str:
+    """Name the properties that do not hold, and count the shown ones that hold and are not vacuous."""
     parts = []
     for outcome in (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN):
         names = [verdict.property for verdict in result.verdicts if verdict.outcome is outcome]
@@ -87,7 +108,7 @@ def summary_line(result: Run) -> str:
             names += result.unchecked
         if names:
             parts.append(f"{mark(outcome)} {', '.join(names)}")
-    signs = Counter(v.sign for v in result.verdicts if v.outcome is Outcome.HOLDS and not v.vacuous)
+    signs = Counter(v.sign for v in shown if v.outcome is Outcome.HOLDS and not v.vacuous)
     parts += [f"{colorize(sign, Outcome.HOLDS)} {plural(count, 'check')}" for sign, count in sorted(signs.items())]
     return wrap_text("  ".join(parts))
 
@@ -105,25 +126,11 @@ def mark(outcome: Outcome) -> str:
     return colorize(outcome.sign, outcome)
 
 
-def _folded_lines(folded: Collection[Verdict]) -> list[str]:
-    """Return a line for each scope. The vacuous properties join that of a ✓."""
-    lines = []
-    for cutoffs, count in Counter(verdict.bounded_by for verdict in folded if not verdict.vacuous).items():
-        sign = colorize(BOUNDED_SIGN if cutoffs else Outcome.HOLDS.sign, Outcome.HOLDS)
-        scope = f", {describe_cutoffs(cutoffs)}" if cutoffs else ""
-        lines.append(f"{sign} {plural(count, 'further check')}{scope}")
-
-    if vacuous := [verdict.property for verdict in folded if verdict.vacuous]:
-        start = "" if not lines or any(verdict.bounded_by for verdict in folded) else f"{lines.pop()}  "
-        lines.append(f"{start}{VACUOUS_SIGN} vacuous: {', '.join(vacuous)}")
-    return [wrap_text(line, "  ", 4) for line in lines]
-
-
 def _proof_text(proof: Verdict, verbose: bool) -> str:
     """Return the words after "holds"."""
     text = " with probability 1" if proof.is_almost_sure else ""
     if proof.excludes_ties:
-        text += f" {WITHOUT_TIES}"
+        text += reworded(f" {WITHOUT_TIES}")
     if proof.bounded_by:
         text += f"{',' if text else ''} {describe_cutoffs(proof.bounded_by)}"
     if proof.reason and (verbose or not proof.is_beside_explorer):
@@ -131,7 +138,7 @@ def _proof_text(proof: Verdict, verbose: bool) -> str:
     if proof.vacuous:
         text += f", but vacuously: {proof.vacuous}"
     if proof.failover is not None:
-        text += f"; longest time without a leader: {proof.failover}"
+        text += reworded(f"; longest time without a leader: {proof.failover}")
     return text
 
 

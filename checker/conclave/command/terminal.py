@@ -10,6 +10,8 @@ from conclave.semantics.results.verdict import Outcome
 PIPED_WIDTH = 120
 _MARGIN = 9
 
+ON_TIME = "timeouts expire on time"
+
 _WORD = r"(\s*)((?<=: )conclave [^;,\n]+$|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
 """A gap, and what stays on one line: a command at the end, so that it can be copied, a word, "98 598" or "2 s"."""
 
@@ -22,8 +24,14 @@ _REWORDINGS = {
         r"inductive invariant: the \1"
     ),
     r"half of a node hangs in a run while its other half goes on": "one thread of a node hangs in a run",
+    r" in outages without a tie": ", unless nodes time out together",
+    r"an outage cannot avoid ties": "nodes cannot avoid timing out together",
+    r"^ties of .+ stop eventually": "nodes do not time out together forever",
+    r"^timers keep their durations; the resolution of time is \S+": ON_TIME,
+    r"^the time without a leader counts from .+ fault; (--all)": r"\1",
+    r"^no leader from (.+) on, for \S+ \((.+)\);": r"worst case after \1: \2;",
 }
-"""Texts that ``--json`` keeps as released, since programs may match them, and their wording for people."""
+"""Texts that ``--json`` and suites keep as released, since programs may match them, and their wording for people."""
 
 
 def reworded(text: str) -> str:

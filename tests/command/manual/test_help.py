@@ -18,7 +18,7 @@ from conclave.checking.engine import engines
 from conclave.command.common import EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.manual.definitions import Rank, definitions, definitions_in
-from conclave.command.manual.pages import INDEX, pages, sections, sections_of
+from conclave.command.manual.pages import pages, sections, sections_of
 from conclave.command.manual.places import PLACES, linked, places
 from conclave.command.manual.topics import find_topic
 from conclave.semantics.results.election_properties import election_property_names
@@ -42,7 +42,7 @@ def ask(capsys: pytest.CaptureFixture[str]) -> Ask:
 def in_bold(word: str) -> list[str]:
     """Return the lines of the guides that have the word in bold. This does not use the product's parser."""
     pattern = rf"\*\*`@?{word}[`(=][^*]*\*\*" if word in NAMES else rf"(?i)\*\*{word}\*\*"
-    guides = [page for name, page in pages().items() if name not in ("reference", "glossary")]
+    guides = [page for name, page in pages().items() if name != "reference"]
     return [line for page in guides for line in page.text.splitlines() if re.search(pattern, line)]
 
 
@@ -96,7 +96,7 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("@rule", 'language.md, "Rules and guards"'),
         ("set", 'language.md, "Types and variables"'),
         ("Counter", 'bounds.md, "Unbounded counters"'),
-        ("timer", 'time-and-services.md, "Leases"'),
+        ("timer", 'services.md, "Leases"'),
         ("Fifo", 'language.md, "Types and variables"'),
         ("FIFO", 'language.md, "Messages"'),
         ("network", 'language.md, "Messages"'),
@@ -105,7 +105,8 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("termination", 'verdicts.md, "The properties of an election"'),
         ("uniqueness", 'verdicts.md, "The properties of an election"'),
         ("no_dead_end", 'verdicts.md, "The properties of an election"'),
-        ("unknown", 'verdicts.md, "No answer"'),
+        ("resolution", 'time.md, "The clock"'),
+        ("watch", 'output.md, "Output: options, JSON and pictures"'),
         ("crashes", 'faults.md, "The parameters of faults"'),
         ("horizon", 'bounds.md, "Bounds"'),
     ],
@@ -140,7 +141,10 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
         ("Why", "causes"),
         ("sizes that suffice", "enlarges"),
         ("random", "ties"),
-        ("refutation", "violated"),
+        ("refutation", "violation"),
+        ("as before", "cache"),
+        ("ties stop", "random durations"),
+        ("outage", "conditions"),
         ("✓", "holds"),
         ("✗", "lost message"),
         ("★", "leader"),
@@ -159,7 +163,7 @@ def test_the_step_of_any_timeout_opens_the_ways_to_expire(step: str, ask: Ask) -
 def test_a_word_with_several_meanings(ask: Ask) -> None:
     assert "**`check`**" in ask("check") and "`conclave check --help`" in ask("check")
     assert ask("faults").startswith("# ") and "`conclave faults --help`" in ask("faults")
-    assert ask("run").startswith("usage: conclave run") and "From glossary.md" in ask("run")
+    assert ask("run").startswith("usage: conclave run") and "From verdicts.md" in ask("run")
     assert "## The network of programs" in ask("network")
     assert "## The network of programs" not in ask("Network")
     assert "`conclave help Crashes`" in ask("crashes")
@@ -184,9 +188,10 @@ def test_what_a_definition_shows() -> None:
 
 def test_all_pages_are_listed_in_their_groups(ask: Ask) -> None:
     groups = {text.split()[0]: re.findall(r"^  (\S+)", text, re.M) for text in ask("").split("\n\n")[:-1]}
-    assert list(groups) == ["Start", "Guides", "Reference", "Background"]
-    assert groups["Start"] == ["tutorial"] and "programs" in groups["Guides"] and "glossary" in groups["Reference"]
-    assert sorted(page for group in groups.values() for page in group) == sorted(set(pages()) - {INDEX})
+    assert list(groups) == ["Start", "Models", "Results", "Code", "Reference"]
+    assert groups["Start"] == ["tutorial"] and "programs" in groups["Code"] and "limits" in groups["Reference"]
+    assert ask("index") == ask("")
+    assert sorted(page for group in groups.values() for page in group) == sorted(pages())
 
 
 def test_each_section_opens_by_the_topic_that_help_names() -> None:
@@ -204,6 +209,12 @@ def test_each_fixed_place_exists() -> None:
 
 
 RELEASED_PAGES = {
+    "algorithms": "models",
+    "glossary": "verdict",
+    "mistakes": "mistakes",
+    "time-and-services": "time",
+    "timed-runs": "definition of time",
+    "upgrading": "upgrading",
     "bdd": "decision diagrams",
     "chance": "probabilities",
     "ci": "continuous integration",
@@ -212,7 +223,7 @@ RELEASED_PAGES = {
     "diagrams": "decision diagrams",
     "files": "files",
     "imports": "imports",
-    "language-part-2": "time and services",
+    "language-part-2": "time",
     "machine": "programs",
     "messages": "how many messages",
     "network": "network of programs",
@@ -220,7 +231,7 @@ RELEASED_PAGES = {
     "por": "partial-order reduction",
     "postgres": "postgresql",
     "python": "python",
-    "real-systems": "time and services",
+    "real-systems": "time",
     "reductions": "partial-order reduction",
     "system-model": "system model",
     "timeouts": "timeouts",
@@ -232,8 +243,8 @@ def test_released_pages_stay_topics() -> None:
     for name, heading in RELEASED_PAGES.items():
         assert heading in find_topic(name).sections[0].heading.lower(), name
 
-    kept = "actors algorithms compatibility conformance engines faults glossary index language language-reference "
-    kept += "limits logs mistakes output programs proofs quantities reference stores suites tutorial verdicts"
+    kept = "actors compatibility conformance engines faults language language-reference "
+    kept += "limits logs output programs proofs quantities reference stores suites tutorial verdicts"
     for name in kept.split():
         assert find_topic(name).sections == [pages()[name]]
 

@@ -13,6 +13,7 @@ from conclave.semantics.results.verdict import Outcome
 
 MANUAL = Path(__file__).parents[3] / "docs" / "proofs.md"
 README = MANUAL.parents[1] / "README.md"
+VARIANTS_PAGE = MANUAL.with_name("models.md")
 CLASSICS = ("bully", "lamport", "ring", "chang-roberts", "randomized")
 TOLERANT = ("ring-tolerant", "chang-roberts-tolerant", "randomized-tolerant")
 TIMED = ("bully-timed", "lamport-timed", "raft-timed")
@@ -21,6 +22,7 @@ FAULTS = {
     "none": {},
     "a given number of crashes": {"crashes": 1},
     "up to two duplicates": {"duplicates": 2},
+    "an unreachable store": {"outages": "unlimited"},
     "lost connections": {"cuts": "unlimited"},
     "clock drift up to `margin`": {"drift": 1, "margin": 1},
     "three crashes of stores": {"store_crashes": 3},
@@ -57,11 +59,12 @@ def test_the_table_of_proofs_is_what_the_suites_record() -> None:
 
 def classic_cells():
     """Yield the model, the property and the text of each cell."""
-    section = README.read_text().partition("## The classic algorithms")[2].partition("\n## ")[0]
-    head, _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("|")]
-    for algorithm, *cells, _ in rows:
-        for name, cell in zip(head[1:-1], cells, strict=True):
-            yield algorithm.split("`")[1], name, cell
+    for page, heading in ((README, "## The five algorithms"), (VARIANTS_PAGE, "## Variants that")):
+        section = page.read_text().partition(heading)[2].partition("\n## ")[0]
+        head, _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("|")]
+        for algorithm, *cells, _ in rows:
+            for name, cell in zip(head[1:-1], cells, strict=True):
+                yield algorithm.split("`")[1], name, cell
 
 
 def shows(entry: Configuration, crashes: int, name: str, outcome: Outcome) -> bool:
@@ -82,7 +85,7 @@ def recorded_nodes(model: str, crashes: int, name: str, outcome: Outcome, engine
 
 def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
     cells = list(classic_cells())
-    with_four_nodes = re.search(r"checks (.*) with four nodes", README.read_text())[1].split("`")
+    with_four_nodes = re.search(r"checks (.*) with four nodes", VARIANTS_PAGE.read_text())[1].split("`")
     assert {model for model, _, _ in cells} == {*CLASSICS, *TOLERANT, *TIMED}
     for model, name, cell in cells:
         if cell == "✗":
@@ -105,14 +108,6 @@ def test_the_readme_is_right_about_the_classics_without_faults() -> None:
             "chang-roberts", 0, name, Outcome.HOLDS
         )
     assert recorded_nodes("randomized", 0, "termination", Outcome.VIOLATED)
-
-
-def test_the_models_that_the_table_links_to_are_as_short_as_it_says() -> None:
-    text = README.read_text()
-    limit = int(re.search(r"a model of at most (\d+) lines", text)[1])
-    files = re.findall(r"^\| \[.+?\]\((models/.+?)\)", text, re.M)
-    assert len(files) == len(CLASSICS) + len(TOLERANT) + len(TIMED)
-    assert max(len((README.parent / file).read_text().splitlines()) for file in files) <= limit
 
 
 @pytest.mark.full

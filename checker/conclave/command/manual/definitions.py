@@ -1,6 +1,6 @@
 """The paragraphs, list items and table rows of the manual that define a word.
 
-A guide defines a word by putting it in bold. The reference and the glossary define the word that an entry begins with.
+A guide defines a word by putting it in bold. The reference defines the word that an entry begins with.
 A word in backticks is a *name*, whose case matters; any other is a *term*.
 """
 
@@ -12,7 +12,6 @@ from functools import cache
 
 from conclave.command.manual.pages import CODE_BLOCK, Section, sections
 
-_WORD_LISTS = ("reference", "glossary")
 _LIST_MARK = r"(?:[-*]|\d+\.) "
 _BLOCK = re.compile(rf"{CODE_BLOCK.pattern}|\S.*?(?=\n\n|\n```|\Z)", CODE_BLOCK.flags)
 
@@ -52,7 +51,7 @@ def definitions() -> tuple[Definition, ...]:
 def definitions_in(section: Section) -> Iterator[Definition]:
     bold_rank = Rank.BOLD
     label_rank = Rank.FIRST_CELL
-    if section.page in _WORD_LISTS:
+    if section.page == "reference":
         bold_rank = label_rank = Rank.LISTED
 
     for passage in _passages(section.own_text):

@@ -5,8 +5,14 @@ from dataclasses import dataclass
 from functools import cache
 from importlib.resources import files
 
-INDEX = "index"
-"""The name of ``README.md`` as a topic."""
+GROUPS = {
+    "Start": "tutorial",
+    "Models": "language time services bounds faults choose-timeouts quantities models",
+    "Results": "verdicts unknown engines proofs suites",
+    "Code and logs": "programs program-reference stores actors conformance logs",
+    "Reference": "reference language-reference output limits compatibility",
+}
+"""The pages in the order in which ``conclave help`` lists them."""
 
 CODE_BLOCK = re.compile(r"^```.*?^```", re.S | re.M)
 
@@ -47,8 +53,7 @@ def sections() -> tuple[Section, ...]:
     found = []
     for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name):
         if file.name.endswith(".md"):
-            page = file.name.removesuffix(".md").replace("README", INDEX)
-            found += sections_of(page, file.read_text("utf-8"))
+            found += sections_of(file.name.removesuffix(".md"), file.read_text("utf-8"))
     return tuple(found)
 
 
@@ -70,18 +75,3 @@ def sections_of(page: str, markdown: str) -> list[Section]:
         whole = text[heading.start() : end].strip()
         found.append(Section(page, level, heading[2], whole, text[heading.end() : own_end].strip()))
     return found
-
-
-def page_groups() -> dict[str, list[Section]]:
-    """Return the pages under the headings of the index. A page that it links twice belongs to the later group."""
-    group_of: dict[str, str] = {}
-    for section in sections():
-        if section.page == INDEX and not section.is_page:
-            for page in re.findall(r"\]\(([\w-]+)\.md", section.text):
-                group_of.pop(page, None)
-                group_of[page] = section.heading
-
-    groups: dict[str, list[Section]] = {}
-    for page, group in group_of.items():
-        groups.setdefault(group, []).append(pages()[page])
-    return groups

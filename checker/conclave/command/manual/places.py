@@ -2,9 +2,10 @@
 
 import re
 
-from conclave.command.manual.pages import INDEX, Section, anchor, pages, sections
+from conclave.command.manual.pages import Section, anchor, pages, sections
 
 _FORMER_PAGES = {
+    "algorithms": ["models"],
     "bdd": ["engines#proofs-with-decision-diagrams"],
     "chance": ["quantities"],
     "ci": ["suites#continuous-integration"],
@@ -12,19 +13,24 @@ _FORMER_PAGES = {
     "code": ["programs", "actors"],
     "diagrams": ["engines#proofs-with-decision-diagrams"],
     "files": ["program-reference#files-and-lock-files"],
+    "glossary": ["verdicts"],
     "imports": ["program-reference#imports-and-compiled-packages"],
-    "language-part-2": ["time-and-services", "bounds"],
+    "language-part-2": ["time", "services", "bounds"],
     "machine": ["program-reference"],
     "messages": ["quantities#how-many-messages", "language#messages"],
+    "mistakes": ["models#mistakes-that-real-systems-have-made"],
     "network": ["program-reference#the-network-of-programs"],
-    "play": ["output#elections-to-play-with"],
+    "play": ["models#elections-to-play-with"],
     "por": ["engines#partial-order-reduction"],
     "postgres": ["stores#postgresql"],
     "python": ["suites#conclave-in-python"],
-    "real-systems": ["time-and-services", "bounds"],
+    "real-systems": ["time", "services", "bounds"],
     "reductions": ["engines#partial-order-reduction"],
     "system-model": ["faults#the-system-model"],
-    "timeouts": ["time-and-services#timeouts"],
+    "time-and-services": ["time", "services"],
+    "timed-runs": ["time#the-definition-of-time"],
+    "timeouts": ["time#timeouts"],
+    "upgrading": ["compatibility#upgrading"],
 }
 """The name of a page that has been released stays a topic."""
 
@@ -41,8 +47,8 @@ _ENGINES = {
 
 _REMEDIES = {
     "guards": ["language#rules-and-guards"],
-    "heartbeat": ["time-and-services#heartbeats"],
-    "model-error": ["verdicts#a-model-error"],
+    "heartbeat": ["time#heartbeats"],
+    "model-error": ["unknown#a-model-error"],
 }
 """Topics to which messages send the user for more than a definition."""
 
@@ -51,7 +57,7 @@ PLACES = _FORMER_PAGES | _ENGINES | _REMEDIES
 
 def places(topic: str) -> list[Section]:
     """Return what ``topic`` names as a page, as one of the ``PLACES``, or as a page followed by a heading."""
-    name = re.sub(r"^docs/|\.md\b", "", topic.lower()).replace("readme", INDEX)
+    name = re.sub(r"^docs/|\.md\b", "", topic.lower())
     joined = re.sub("[ _]", "-", name)
     if joined in pages():
         return [pages()[joined]]

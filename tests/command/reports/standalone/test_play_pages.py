@@ -32,7 +32,7 @@ ELECTIONS = {
 """By the name of the file: what one explores in it."""
 
 PICTURED = {"bully": ("uniqueness", 720), "lease": ("no late write", 1080)}
-"""The pages that output.md has a picture of, each with the verdict that is clicked and the height of the window."""
+"""The pages that models.md has a picture of, each with the verdict that is clicked and the height of the window."""
 
 
 def written(name: str) -> str:
@@ -65,12 +65,12 @@ def test_browsers_run_the_scripts_of_the_stored_page(name: str) -> None:
 
 
 def test_the_docs_list_every_page_with_its_command() -> None:
-    text = (DOCS / "output.md").read_text()
+    text = (DOCS / "models.md").read_text()
     assert [name for name, told in ELECTIONS.items() if f"(play/{name}.html)" not in text or told not in text] == []
 
 
 def take_pictures() -> None:
-    """Write the pictures of output.md, as Chromium shows the stored pages."""
+    """Write the pictures of models.md, as Chromium shows the stored pages."""
     with tempfile.TemporaryDirectory() as profile, browser(Path(profile)) as window:
         window.dark(False)
         for name, (violated, height) in PICTURED.items():

@@ -1,6 +1,6 @@
 """The time without a leader: a search of the outages alone, with one more clock.
 
-``docs/timed-runs.md`` defines the figure, and ``verdicts/failover.py`` computes it from ticks.
+``docs/time.md`` defines the figure, and ``verdicts/failover.py`` computes it from ticks.
 """
 
 from dataclasses import replace
