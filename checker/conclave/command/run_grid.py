@@ -93,12 +93,17 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
 
 def _table(grid: Grid) -> Iterator[str]:
     margin = max(map(len, grid.rows))
-    width = max(map(len, [*grid.columns, *(cell.text for cell in grid.cells.values())]))
+    width = max(map(len, [*grid.columns, *(reworded(cell.text) for cell in grid.cells.values())]))
     if any(grid.columns):
         yield "  ".join(["", " " * margin, *(heading.ljust(width) for heading in grid.columns)]).rstrip()
     for label, cells in grid.rows.items():
-        texts = (colorize(cell.text, cell.outcome) + " " * (width - len(cell.text)) for cell in cells)
+        texts = (_padded(reworded(cell.text), cell.outcome, width) for cell in cells)
         yield "  ".join(["", label.ljust(margin), *texts]).rstrip()
+
+
+def _padded(text: str, outcome: Outcome, width: int) -> str:
+    """The codes of colors take no room."""
+    return colorize(text, outcome) + " " * (width - len(text))
 
 
 def _remarks(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
