@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property
 
+from conclave.base.syntax import module_in
 from conclave.language.classes.bytecode import is_environment_class, is_user_class
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.diagnostics.warnings import NO_EFFECT, ModelWarning
@@ -77,10 +78,8 @@ class _Source:
     @cached_property
     def _nodes(self) -> list[ast.AST] | None:
         modules = {inspect.getmodule(base) for base in self._cls.__mro__[:-1] if not is_environment_class(base)}
-        try:
-            return [node for module in modules for node in ast.walk(ast.parse(inspect.getsource(module)))]  # type: ignore[arg-type]
-        except (OSError, TypeError, SyntaxError):
-            return None
+        trees = [module_in(getattr(module, "__file__", None) or "") for module in modules]
+        return [node for tree in trees for node in ast.walk(tree)] if all(tree.body for tree in trees) else None
 
     def mentions(self, *names: str) -> bool:
         """Return whether a name is read, or defined as a method, or occurs as a string."""

@@ -1,13 +1,13 @@
 """Builds the lifted copy of a model, and tells which bound a run of that copy passes."""
 
 import ast
-import linecache
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from itertools import product
 
 from conclave.base.errors import Beyond, ConclaveError, Disabled, ModelFault, Position
+from conclave.base.syntax import module_in
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
@@ -127,9 +127,8 @@ def _condition_at(model: Model, position: Position | None) -> str:
     def without_self(match: re.Match[str]) -> str:
         return str(model.parameters.get(match[1], match[1]))
 
-    with suppress(SyntaxError):
-        for node in ast.walk(ast.parse("".join(linecache.getlines(position.file)))):
-            match node:
-                case ast.Call(callee, [condition], lineno=position.line) if ast.unparse(callee).endswith("within"):
-                    return re.sub(r"\bself\.(\w+)", without_self, ast.unparse(condition))
+    for node in ast.walk(module_in(position.file)):
+        match node:
+            case ast.Call(callee, [condition], lineno=position.line) if ast.unparse(callee).endswith("within"):
+                return re.sub(r"\bself\.(\w+)", without_self, ast.unparse(condition))
     return ""

@@ -1,7 +1,6 @@
 """Finds the parameters and constants that widen a bound, by raising each and executing the step that is cut off."""
 
 import ast
-import linecache
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
@@ -12,6 +11,7 @@ from types import CellType, SimpleNamespace
 from typing import Any
 
 from conclave.base.errors import ConclaveError, Disabled, ModelFault
+from conclave.base.syntax import module_in
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.referenced_names import is_users, names_in_user_code, user_functions
 from conclave.language.data.domains import Range
@@ -170,8 +170,6 @@ def _data(members: Mapping[str, Any]) -> dict[str, Any]:
 def _bodies(model: Model) -> list[tuple[Any, list[ast.stmt]]]:
     """Return the user's modules and classes, each with its statements."""
     cls = type(model)
-    bodies: list[tuple[Any, list[ast.stmt]]] = []
-    for file, module in {f.__code__.co_filename: f.__globals__ for f in user_functions(cls)}.items():
-        with suppress(SyntaxError):
-            bodies.append((module, ast.parse("".join(linecache.getlines(file))).body))
+    modules = {function.__code__.co_filename: function.__globals__ for function in user_functions(cls)}
+    bodies: list[tuple[Any, list[ast.stmt]]] = [(module, module_in(file).body) for file, module in modules.items()]
     return bodies + [(base, body_of(base)[0]) for base in reversed(cls.__mro__) if is_users(base)]

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import linecache
 import re
-import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Beyond, InternalError, ModelFault, Position
+from conclave.base.tracing import traced_lines
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -202,26 +202,15 @@ def _line(position: Position | None) -> Line | None:
 
 def _executed_lines(action: Callable[[], object]) -> list[Line]:
     """Return the lines of the model's code that ``action`` executes, in order."""
-    lines: list[Line] = []
+    with suppress(ModelFault), traced_lines(_is_of_model) as lines:
+        action()
+    return [Line(code.co_filename, number) for code, number in lines]
 
-    def trace(frame: FrameType, event: str, argument: object) -> Any:
-        file = frame.f_code.co_filename
-        is_library = file.startswith((*LIBRARY_DIRS, "<frozen", "<string>")) and not file.startswith(SHIPPED_DIRS)
-        if is_checker_file(file) or is_environment_file(file) or is_library:
-            return None
-        if event == "line":
-            lines.append(Line(file, frame.f_lineno))
-        return trace
 
-    # A debugger or a coverage tool may be tracing, too, and gets its function back.
-    outer_trace = sys.gettrace()
-    sys.settrace(trace)
-    try:
-        with suppress(ModelFault):
-            action()
-    finally:
-        sys.settrace(outer_trace)
-    return lines
+def _is_of_model(frame: FrameType) -> bool:
+    file = frame.f_code.co_filename
+    is_library = file.startswith((*LIBRARY_DIRS, "<frozen", "<string>")) and not file.startswith(SHIPPED_DIRS)
+    return not (is_checker_file(file) or is_environment_file(file) or is_library)
 
 
 def _reached_in(log: ExecutionLog, cells: CellState) -> Iterator[Reached]:

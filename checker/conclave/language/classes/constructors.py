@@ -1,10 +1,9 @@
 """Suggests declarations to replace a constructor: an ``__init__``, ``init`` or ``setup`` that sets variables."""
 
 import ast
-import inspect
-import textwrap
 from typing import Any
 
+from conclave.base.syntax import definition_of
 from conclave.language.data import domains
 
 _GENERIC_REMEDY = "remove the method, and declare variables in the body of the class: x = Var(Range(8), initial=3)"
@@ -12,10 +11,7 @@ _GENERIC_REMEDY = "remove the method, and declare variables in the body of the c
 
 def constructor_remedy(method: Any, cls: type) -> str:
     """Describe how to replace a constructor. The advice is exact if it only assigns to variables and map elements."""
-    try:
-        (tree,) = ast.parse(textwrap.dedent(inspect.getsource(method))).body
-    except (OSError, TypeError, SyntaxError, ValueError):
-        return _GENERIC_REMEDY
+    tree = definition_of(method)
     if not isinstance(tree, ast.FunctionDef) or tree.name in ("__getattr__", "__new__") or len(tree.args.args) != 1:
         return _GENERIC_REMEDY
 

@@ -17,6 +17,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.annotations import copy_annotations
+from conclave.base.syntax import first_line
 from conclave.language.classes.referenced_names import names_in
 
 GAINED: dict[str, dict[str, int | None]] = {
@@ -56,12 +57,8 @@ def _guarded(function: FunctionType) -> FunctionType:
     """Return a guarded copy of a function. The original stays unchanged, because the front end caches by function."""
     code = function.__code__
     module = ast.parse("".join(linecache.getlines(code.co_filename)))
-    (tree,) = (
-        node
-        for node in ast.walk(module)
-        if isinstance(node, ast.FunctionDef)
-        and (node.decorator_list[0] if node.decorator_list else node).lineno == code.co_firstlineno
-    )
+    functions = (node for node in ast.walk(module) if isinstance(node, ast.FunctionDef))
+    (tree,) = (node for node in functions if first_line(node) == code.co_firstlineno)
 
     class_name = function.__qualname__.rpartition(".")[0]
     _Guards(code.co_varnames[0], GAINED[function.__module__], class_name).visit(tree)

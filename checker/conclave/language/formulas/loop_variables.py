@@ -19,6 +19,7 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.annotations import copy_annotations
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.syntax import first_line
 from conclave.language.diagnostics.source_positions import is_checker_file
 
 T = TypeVar("T")
@@ -112,8 +113,8 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
     """Yield the function's free variables that a running loop assigns; reject those of a finished iteration."""
     code = function.__code__
     is_method = "<" not in code.co_qualname and "." in code.co_qualname
-    first_line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
-    is_unindented = code.co_name != "<lambda>" and not first_line.startswith((" ", "\t"))
+    line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
+    is_unindented = code.co_name != "<lambda>" and not line.startswith((" ", "\t"))
     if is_method or is_unindented or any(function is copy for copies in _COPIES.values() for _, copy in copies):
         return
 
@@ -174,7 +175,7 @@ def _path_to(code: CodeType, source: str) -> tuple[ast.AST, ...]:
         for node in parents
         if isinstance(node, _FUNCTIONS)
         and getattr(node, "name", "<lambda>") == code.co_name
-        and min(part.lineno for part in (node, *getattr(node, "decorator_list", ()))) == code.co_firstlineno
+        and first_line(node) == code.co_firstlineno
         and (isinstance(node, ast.FunctionDef) or all(_contains(_span(node), span) for span in spans))
     ]
 

@@ -2,13 +2,13 @@
 
 import inspect
 import linecache
-import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from conclave.base.errors import ModelFault, Position
+from conclave.base.tracing import traced_lines
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.model import State
 from conclave.regression.comparing.difference import ChangedLines
@@ -73,28 +73,23 @@ def _source(model: type, method: str) -> set[str]:
 
 def _executed(version: InterpretedVersion, state: State, label: Label | None) -> list[_Line]:
     """Return the model's lines that a step executes; without a label, those that observing the state does."""
-    seen: dict[tuple[str, int], str] = {}
 
-    def record(frame: FrameType, event: str, argument: Any) -> Any:
-        code = frame.f_code
-        if is_checker_file(code.co_filename) or all(value is not version.model for value in frame.f_locals.values()):
-            return None
-        if event == "line":
-            seen.setdefault((code.co_filename, frame.f_lineno), code.co_name)
-        return record
+    def is_traced(frame: FrameType) -> bool:
+        is_authors = not is_checker_file(frame.f_code.co_filename)
+        return is_authors and any(value is version.model for value in frame.f_locals.values())
 
     with version.entered():
         step = None if label is None else version.step(state, label)
-        previous = sys.gettrace()  # a debugger or a coverage tool may be tracing
-        sys.settrace(record)
-        try:
+        with traced_lines(is_traced) as lines:
             if step is not None:
                 version.interpreter.perform(state, step)
             elif label is None:
                 with suppress(ModelFault):
                     version.observer.observe(state)
-        finally:
-            sys.settrace(previous)
+
+        seen: dict[tuple[str, int], str] = {}
+        for code, line in lines:
+            seen.setdefault((code.co_filename, line), code.co_name)
         return [
             _Line(method, linecache.getline(file, line).strip(), format_position(Position(file, line, 1)))
             for (file, line), method in seen.items()

@@ -8,13 +8,14 @@ import sys
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
+from conclave.base.syntax import statements_in
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.diagnostics.remedies import typed_parameters
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.network import Network
-from conclave.semantics.frontend.source import body_of, node_position, statements_in
+from conclave.semantics.frontend.source import body_of, node_position
 
 _INITIALIZER = re.compile(r"_*(post_)?(init|initial|initiali[sz]e|set_?up)(_state|_values)?_*", re.IGNORECASE)
 """Names of methods that are meant to set the initial state."""

@@ -25,6 +25,7 @@ from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
+from conclave.base.syntax import first_line, parse_statements, statements_in
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.remedies import encoding_mistake
@@ -42,7 +43,6 @@ _SET_UPDATES = ("update", "intersection_update", "difference_update", "symmetric
 _LIST_UPDATES = ("append", "appendleft", "extend", "insert", "popleft", "sort", "reverse")
 _MUTATING_METHODS = frozenset(("add", "discard", "remove", "pop", "clear", *_SET_UPDATES, *_LIST_UPDATES))
 
-_BLOCKS = frozenset({"body", "orelse", "finalbody", "handlers", "cases"})
 _SKIPPED_FIELDS = ("annotation", "ctx", "op")
 
 
@@ -237,18 +237,8 @@ def _check_depth(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
 
 
 @lru_cache(maxsize=256)
-def _statements(text: str, file: str) -> tuple[ast.AST, ...]:
-    """Return the module and all its statements, which are about a tenth of its nodes."""
-    nodes: list[ast.AST] = [ast.parse(text, file)]
-    for node in nodes:  # grows during the loop
-        for name in _BLOCKS.intersection(node._fields):
-            nodes.extend(getattr(node, name))
-    return tuple(nodes)
-
-
-@lru_cache(maxsize=256)
 def _syntax(text: str, file: str) -> tuple[ast.AST, ...]:
-    return _walk(_statements(text, file)[:1])
+    return _walk(parse_statements(text, file)[:1])
 
 
 def _walk(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
@@ -268,12 +258,9 @@ def _walk(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
 def _trees(text: str, file: str, with_lambdas: bool) -> dict[int, list[ast.FunctionDef | ast.Lambda]]:
     """Return the functions in a source text by their first line, counting decorators."""
     by_line: dict[int, list[ast.FunctionDef | ast.Lambda]] = {}
-    for node in _syntax(text, file) if with_lambdas else _statements(text, file):
-        if isinstance(node, ast.Lambda):
-            by_line.setdefault(node.lineno, []).append(node)
-        elif isinstance(node, ast.FunctionDef):
-            line = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
-            by_line.setdefault(line, []).append(node)
+    for node in _syntax(text, file) if with_lambdas else parse_statements(text, file):
+        if isinstance(node, ast.FunctionDef | ast.Lambda):
+            by_line.setdefault(first_line(node), []).append(node)
     return by_line
 
 
@@ -320,10 +307,6 @@ def _spans(tree: ast.FunctionDef | ast.Lambda, code: CodeType) -> bool:
         if line is not None and column is not None and end_line is not None and end_column
     ]
     return bool(columns) and all(start <= a and b <= end for a, b in columns)
-
-
-def statements_in(file: str) -> tuple[ast.AST, ...]:
-    return _statements("".join(linecache.getlines(file)), file)
 
 
 def expression_at(position: Position) -> str:
@@ -383,12 +366,8 @@ def body_of(cls: type) -> tuple[list[ast.stmt], str]:
             line = value.position.line
         else:
             continue
-        try:
-            syntax = _statements("".join(linecache.getlines(file)), file)
-        except SyntaxError:
-            continue
 
-        for node in syntax:
+        for node in statements_in(file):
             if isinstance(node, ast.ClassDef) and node.name == cls.__name__ and covers_line(node, line):
                 return node.body, file
     return [], ""

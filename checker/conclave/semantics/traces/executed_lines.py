@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import inspect
-import sys
 from dataclasses import dataclass
 from functools import lru_cache
 from types import CodeType, FrameType
@@ -11,6 +10,7 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import Position
+from conclave.base.tracing import traced_lines
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.model import Model, RuleAction
 from conclave.semantics.interpreter.subject import Traits
@@ -58,29 +58,19 @@ class LineTracer:
     def _record_lines(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
         """Return the lines of the rule and of the model code that it calls directly, in order of first execution."""
         files = {method.file for method in self._methods}
-        seen: dict[tuple[str, int], None] = {}
         traced: set[FrameType] = set()
 
-        def trace_function(frame: FrameType, event: str, argument: Any) -> Any:
-            code = frame.f_code
-            if event == "call":
-                # Only a rule is the start of its step. Handlers and threads are called from a runtime.
-                is_called = frame.f_back in traced or not self._has_rules
-                if code is not start and not (is_called and code.co_filename in files):
-                    return None
-                traced.add(frame)
-            elif event == "line":
-                seen.setdefault((code.co_filename, frame.f_lineno))
-            return trace_function
+        def is_traced(frame: FrameType) -> bool:
+            # Only a rule is the start of its step. Handlers and threads are called from a runtime.
+            is_called = frame.f_back in traced or not self._has_rules
+            if frame.f_code is not start and not (is_called and frame.f_code.co_filename in files):
+                return False
+            traced.add(frame)
+            return True
 
-        with self._code.prepared_step(step) as execute:
-            previous = sys.gettrace()  # a debugger or a coverage tool may be tracing
-            sys.settrace(trace_function)
-            try:
-                execute()
-            finally:
-                sys.settrace(previous)
-        return seen
+        with self._code.prepared_step(step) as execute, traced_lines(is_traced) as lines:
+            execute()
+        return dict.fromkeys((code.co_filename, line) for code, line in lines)
 
 
 def _method_sources(code: AuthorCode) -> list[MethodSource]:

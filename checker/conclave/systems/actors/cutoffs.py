@@ -2,11 +2,12 @@
 
 import ast
 import inspect
-import textwrap
 from collections.abc import Iterator, Mapping
+from copy import deepcopy
 from typing import Any
 
 from conclave.base.numerals import plural
+from conclave.base.syntax import definition_of
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Verdict
@@ -56,19 +57,14 @@ def _describe_bound(cls: type[Actor], behavior: Behavior) -> str:
 def _condition_of(cls: type[Actor], parameters: Mapping[str, Any]) -> str | None:
     """Return the expression of an ``is_within`` that is a single ``return``."""
     method = inspect.unwrap(cls.is_within)
-    try:
-        function = ast.parse(textwrap.dedent(inspect.getsource(method))).body[0]
-    except (OSError, TypeError, SyntaxError):
-        return None
-
-    match function:
+    match definition_of(method):
         case ast.FunctionDef(body=[ast.Return(ast.expr() as result)]):
             pass
         case ast.FunctionDef(body=[ast.Expr(ast.Constant()), ast.Return(ast.expr() as result)]):
             pass
         case _:
             return None
-    return ast.unparse(_Numbers(cls, parameters, method).visit(result))
+    return ast.unparse(_Numbers(cls, parameters, method).visit(deepcopy(result)))
 
 
 class _Numbers(ast.NodeTransformer):

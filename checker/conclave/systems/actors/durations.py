@@ -7,12 +7,12 @@ import ast
 import inspect
 import math
 import operator
-import textwrap
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.base.syntax import definition_of
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.last_tick import Duration, longest_of
 from conclave.systems.actors.local import Behavior
@@ -61,10 +61,11 @@ class _Source:
     def _read(self, function: Any) -> None:
         if not inspect.isfunction(function) or is_checker_file(file := function.__code__.co_filename):
             return
-        with suppress(OSError, SyntaxError, ValueError):  # then only the long runs meet its durations
-            lines, first = inspect.getsourcelines(function)
-            tree = ast.increment_lineno(ast.parse(textwrap.dedent("".join(lines))), first - 1)
-            self._nodes += [(file, node) for node in ast.walk(tree)]
+        tree = definition_of(function)
+        if tree is None:  # then only the long runs meet its durations
+            return
+        self._nodes += [(file, node) for node in ast.walk(tree)]
+        with suppress(ValueError):  # a variable of the closure has no value
             self._values |= {**function.__globals__, **inspect.getclosurevars(function).nonlocals}
 
     def _assignments(self) -> Iterator[tuple[str, ast.expr]]:

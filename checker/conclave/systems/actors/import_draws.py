@@ -10,15 +10,15 @@ import inspect
 import random
 import re
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
 from importlib.util import resolve_name
-from pathlib import Path
 from types import ModuleType
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.base.syntax import first_line, module_in
 from conclave.language.diagnostics.source_positions import is_checker_file
 
 Namespace = dict[str, Any]
@@ -31,7 +31,6 @@ _DRAWS = re.compile(
     r"|time\.(time|monotonic|perf_counter)(_ns)?|None\.date(time)?\.(now|utcnow|today)|_socket\.gethostname"
 )
 """Module and qualified name of the functions whose result differs between processes."""
-_parse: Callable[[bytes], ast.Module] = lru_cache(ast.parse)
 _module_writes = lru_cache(lambda tree: list(_writes(tree.body, "")))
 
 
@@ -51,10 +50,9 @@ def resolve(node: ast.AST, namespace: Namespace) -> Any:
 def syntax_tree(module: Namespace) -> ast.Module:
     """Parse a module. The tree is empty for the standard library, for Conclave, and if there is no source."""
     file = module.get("__file__")
-    if file and not is_stdlib(module.get("__name__")) and not is_checker_file(file):
-        with suppress(OSError, SyntaxError, ValueError):
-            return _parse(Path(file).read_bytes())
-    return _parse(b"")
+    if not file or is_stdlib(module.get("__name__")) or is_checker_file(file):
+        return ast.Module([], [])
+    return module_in(file)
 
 
 def find_draw(namespace: Namespace, name: str) -> tuple[str, Position] | None:
@@ -105,10 +103,7 @@ def _inputs(module: Namespace, node: ast.AST) -> Iterator[_Source]:
 def _parts_of(function: Any) -> Iterator[_Source]:
     """Yield the code in the definition of a function, which is found by its first line."""
     for definition in ast.walk(syntax_tree(function.__globals__)):
-        if not isinstance(definition, _FUNCTIONS):
-            continue
-        first = [*getattr(definition, "decorator_list", ()), definition][0]
-        if first.lineno == function.__code__.co_firstlineno:
+        if isinstance(definition, _FUNCTIONS) and first_line(definition) == function.__code__.co_firstlineno:
             for child in ast.iter_child_nodes(definition):
                 yield function.__globals__, child
 

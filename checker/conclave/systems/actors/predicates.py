@@ -4,7 +4,6 @@ import ast
 import dis
 import inspect
 import sys
-import textwrap
 from collections.abc import Awaitable, Callable, Iterator, Mapping, ValuesView
 from functools import lru_cache
 from itertools import pairwise
@@ -12,6 +11,7 @@ from types import CodeType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.syntax import definition_of
 from conclave.language.classes.bytecode import instructions_of
 from conclave.language.classes.marks import MARK_KINDS
 from conclave.language.diagnostics.source_positions import is_checker_file, position_of
@@ -76,10 +76,8 @@ def always_none_error(function: Callable[..., Any]) -> ModelMistake:
 
 def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[ModelMistake]:
     """Yield an error for each test that ignores a condition, as in ``all(actor.is_ok for actor in actors)``."""
-    try:
-        source, first = inspect.getsourcelines(predicate)
-        tree = ast.parse(textwrap.dedent("".join(source)))
-    except (OSError, TypeError, SyntaxError):
+    tree = definition_of(predicate)
+    if tree is None:
         return
 
     for test in _tests_in(tree):
@@ -91,7 +89,7 @@ def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[Model
             remedy = _FORGOT_ALL
         else:
             continue
-        yield ModelMistake(problem, remedy, Position(inspect.getfile(predicate), first + test.lineno - 1, 1))
+        yield ModelMistake(problem, remedy, Position(inspect.getfile(predicate), test.lineno, 1))
 
 
 def _is_method(name: str, methods: Mapping[str, Any]) -> bool:

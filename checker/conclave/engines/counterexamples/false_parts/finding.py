@@ -3,14 +3,15 @@
 import ast
 import io
 import sys
-from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext, redirect_stdout, suppress
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext, redirect_stdout, suppress
 from dataclasses import replace
 from functools import partial
 from types import FrameType, FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
+from conclave.base.tracing import tracing
 from conclave.engines.counterexamples.false_parts.evaluation import Conditions, Evaluator, Result
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
@@ -105,7 +106,7 @@ def _of_property(place: tuple[str, int, str], prepare: _Preparation, evaluator: 
         if event == "return" and not returned and not result.value:
             explanations.append(result.conditions)
 
-    with prepare() as execute, _tracing(on_call):
+    with prepare() as execute, tracing(on_call):
         execute()
     return explanations[0] if explanations else ()
 
@@ -146,15 +147,5 @@ def _visit(assertion: ast.Assert, file: str, prepare: _Preparation, visit: Calla
             visit(frame)
         return on_event
 
-    with prepare() as execute, suppress(AssertionError, ModelFault), _tracing(on_event):
+    with prepare() as execute, suppress(AssertionError, ModelFault), tracing(on_event):
         execute()
-
-
-@contextmanager
-def _tracing(tracer: Callable[[FrameType, str, Any], Any]) -> Iterator[None]:
-    previous = sys.gettrace()
-    sys.settrace(tracer)
-    try:
-        yield
-    finally:
-        sys.settrace(previous)

@@ -9,12 +9,11 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cache
-from pathlib import Path
 from typing import Any
 
 from conclave.base.annotations import own_annotations
 from conclave.base.numerals import plural
+from conclave.base.syntax import definition_of
 from conclave.semantics.native.assembly import const_i64
 from conclave.semantics.native.kernels import kernel_machine
 from conclave.semantics.native.kernels.fields import structs
@@ -115,19 +114,6 @@ def compile_kernels(kernels: Sequence[Kernel]) -> str:
     return kernel_machine.DECLARATIONS + "\n".join(parts)
 
 
-@cache
-def _definitions(file: str) -> dict[int, ast.FunctionDef]:
-    """Return the function definitions of a file, including nested ones, by first line."""
-    definitions = {}
-    worklist = list(ast.parse(Path(file).read_bytes()).body)
-    for node in worklist:
-        if isinstance(node, ast.FunctionDef):
-            # The code object of a decorated function begins at its first decorator.
-            definitions[min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])] = node
-        worklist += getattr(node, "body", ())
-    return definitions
-
-
 class _KernelTranslator:
     """Translates one kernel."""
 
@@ -149,8 +135,8 @@ class _KernelTranslator:
         self.is_terminated = False
 
     def text(self) -> str:
-        code = self.function.__code__
-        tree = _definitions(code.co_filename)[code.co_firstlineno]
+        tree = definition_of(self.function)
+        assert isinstance(tree, ast.FunctionDef)
 
         arguments = []
         for argument, kind in zip(tree.args.args, self.signature.arguments, strict=True):
