@@ -43,9 +43,6 @@ FRONT_DOORS = ("__init__", "__main__", "errors", "actors")
 """Public import paths, which only forward."""
 
 CIRCLES_FOR_TYPES = {
-    ("engines.search.search", "engines.search.memory.memory_search"): (
-        "Any search can be asked for its states in memory, which only this kind of search has."
-    ),
     ("specs.proofs.", "models."): "A proof continues the class of its model, which loads it.",
 }
 """Imports that close a circle for type checkers alone: how the names of both modules begin, and the reason."""

@@ -18,10 +18,13 @@ from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
+from conclave.engines.liveness.run_graph import RunGraph, evaluate_predicates
+from conclave.engines.search.exploration import explore
 from conclave.engines.search.tabled import Tabulation
 from conclave.language.model import Model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.system import Predicate
 from tests.generation.counters import with_counters
 from tests.generation.examples import batches, choices, map_examples
 from tests.generation.timeouts import Ring, rings
@@ -146,6 +149,20 @@ def test_a_search_in_many_turns_finds_the_same_table(tmp_path: Path, seed: int) 
     assert turns > len(whole.table.states) // 2
     assert in_turns.table.states == whole.table.states
     assert in_turns.table.steps == whole.table.steps
+
+
+def test_a_guard_of_the_table_holds_where_its_step_is_enabled(tmp_path: Path) -> None:
+    model = gossip(tmp_path, 0)()
+    tabled = Tabulation(model, []).advance(math.inf)
+    exploration = explore(Request(model, memory=256 << 20, threads=1), tabled=tabled)
+    graph = RunGraph(exploration).graph
+
+    steps = tabled.system.instances
+    guards = [Predicate("", step.guard, (), tabled.system.terms.false) for step in steps]
+    for step, holds in zip(steps, evaluate_predicates(exploration, guards), strict=True):
+        assert holds.tolist() == graph.origins(graph.labels == step.label).tolist()
+    with pytest.raises(AssertionError, match="no expressions"):
+        exploration.compiled  # noqa: B018
 
 
 def test_the_turns_grow_with_the_work_of_the_compiler(tmp_path: Path) -> None:

@@ -1,11 +1,13 @@
 """Weak fairness is owed to each message, also if another step may take that message from the link."""
 
+import math
 from itertools import product
 
 import pytest
 
 from conclave import Model, Network, Param, Range, Var, always, atom, check, eventually, receive, rule, temporal, when
 from conclave.engines.liveness.graph.labels import queues_with_unstable_head
+from conclave.engines.search.tabled import Tabulation
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import middle
@@ -104,3 +106,9 @@ def test_only_a_message_that_stays_must_be_accepted(model: type[Model], period: 
 def test_handlers_of_different_messages_are_no_rivals(accepted: int) -> None:
     system = compile_model(ByKind(period=4, accepted=accepted), [])
     assert bool(queues_with_unstable_head(system)) == (accepted in (0, 2))
+
+
+@pytest.mark.parametrize("model", [Lossy(), Lossy(refills=True), TwoRules(), TwoArguments()])
+def test_a_table_of_states_finds_the_same_unstable_heads(model: Model) -> None:
+    tabled = Tabulation(model, []).advance(math.inf)
+    assert queues_with_unstable_head(tabled.system) == queues_with_unstable_head(compile_model(model, []))

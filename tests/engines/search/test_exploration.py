@@ -106,7 +106,7 @@ def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("shard", "growth", "memory_search"):
         monkeypatch.setattr(f"conclave.engines.search.memory.{module}.MAX_SHARD_STATES", 700)
     exploration = explore(Request(ChangRoberts(n=5), memory=1 << 30), [])
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     assert search.status is SearchStatus.OUT_OF_MEMORY and max(shard.states for shard in search.shards) <= 700
     assert search.states > 2000
     assert "more states than can be numbered after" in stop_reason(exploration).reason

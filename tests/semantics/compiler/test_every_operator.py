@@ -103,7 +103,7 @@ def native(roots):
         for number, root in enumerate(roots, len(CELLS))
     ]
     steps = [
-        Instance(0, label, (), TERMS.true, (), TERMS.false, {cell.number: root}, TERMS.int(0), None)
+        Instance(0, label, (), TERMS.true, TERMS.int(0), (), TERMS.false, {cell.number: root})
         for label, (cell, root) in enumerate(zip(results, roots, strict=True))
     ]
     code = compile_native(bare_system([*CELLS, *results], steps, []), optimized=False)

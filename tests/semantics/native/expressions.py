@@ -296,7 +296,7 @@ class _Maker:
             updates = {results[-1]: root}
             code = random.choice([None, None, *codes])
             guard = terms.and_(*parts)
-            instances.append(Instance(0, number * CODES, (), guard, (), fault, updates, terms.int(0), code))
+            instances.append(Instance(0, number * CODES, (), guard, terms.int(0), (), fault, updates, code))
             if root.kind is Sort.BOOL:
                 wrong = random.choice([terms.false, *failures[-2:]])
                 predicates.append(Predicate(f"p{number}", root, (), wrong))

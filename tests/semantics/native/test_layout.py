@@ -31,7 +31,7 @@ def system_of(cells: list[Leaf], changes: list[set[int]], constants: dict[int, A
     terms = Terms()
     zero = terms.int(0)
     instances = [
-        Instance(0, k, (), terms.true, (), terms.false, dict.fromkeys(changed, zero), zero)
+        Instance(0, k, (), terms.true, zero, (), terms.false, dict.fromkeys(changed, zero))
         for k, changed in enumerate(changes)
     ]
     nothing = cast(Any, None)

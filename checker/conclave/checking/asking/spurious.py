@@ -8,13 +8,13 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.transitions.system import TransitionSystem
+from conclave.semantics.transitions.system import LabeledSystem
 
 SPURIOUS = Stop(Cause.UNBOUNDED, "a run with saturated gaps does not replay with real numbers", Safeguard.SPURIOUS_RUN)
 
 
 def unless_spurious(
-    system: TransitionSystem, builder: VerdictBuilder, prop: Property | TemporalProperty, decide: Callable[[], Verdict]
+    system: LabeledSystem, builder: VerdictBuilder, prop: Property | TemporalProperty, decide: Callable[[], Verdict]
 ) -> Verdict:
     try:
         return decide()

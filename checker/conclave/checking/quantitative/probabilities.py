@@ -53,7 +53,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.transitions.system import TransitionSystem
+from conclave.semantics.transitions.system import LabeledSystem
 from conclave.specs.election import elected
 
 _AGREED_ALMOST_SURELY = (
@@ -139,7 +139,7 @@ def _progress_reporter(request: Request) -> Callable[[str], None]:
     return report
 
 
-def _has_faults(system: TransitionSystem) -> bool:
+def _has_faults(system: LabeledSystem) -> bool:
     return any(system.rules[instance.rule].kind is RuleKind.FAULT for instance in system.instances)
 
 

@@ -149,7 +149,6 @@ def _format_steps(steps: Iterable[object]) -> str:
 def advice_on(exploration: Exploration, more: str = "") -> str:
     """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
     model = exploration.model
-    layout = exploration.native.layout
     system = exploration.system
     if more:
         more = f"{more}, or "
@@ -168,7 +167,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     def sample(depth: int) -> list[State]:
         level = range(*starts[depth : depth + 2])
         numbers = Random(0).sample(level, min(size, len(level)))
-        return [system.decode(layout.unpack(search.state(number))) for number in numbers]
+        return [system.decode(exploration.native.unpack(search.state(number))) for number in numbers]
 
     states = [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
     remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])

@@ -38,7 +38,7 @@ from conclave.semantics.results.verdict import (
 )
 from conclave.semantics.traces.replay import ReplayError, replay, trace_step
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.transitions.system import TransitionSystem
+from conclave.semantics.transitions.system import LabeledSystem
 
 _HORIZON_RULES = slice(-len(HORIZONS), None)
 """Where the tables of a search count the pseudo-rules that mark the horizon. Only a system with a horizon has them."""
@@ -46,7 +46,7 @@ _MAX_LATE_STEPS = 2000
 """A longer run is not replayed after the deadline, since that takes seconds."""
 
 
-def inapplicable_properties(properties: Sequence[Property], system: TransitionSystem) -> dict[str, str]:
+def inapplicable_properties(properties: Sequence[Property], system: LabeledSystem) -> dict[str, str]:
     """Return the properties that are skipped because no state could violate them, each with the reason."""
     return {
         prop.name: prop.lacking.missing
@@ -74,7 +74,7 @@ def search_statistics(exploration: Exploration) -> Statistics:
         seconds=exploration.seconds,
         total=exploration.request.deadline.elapsed,
         complete=exploration.is_complete,
-        bits=exploration.native.layout.bits,
+        bits=exploration.native.bits,
         on_disk=search.on_disk,
         resumed=persistent.resumed if persistent is not None else None,
         representatives=search.representatives,

@@ -113,4 +113,4 @@ def _holds_nowhere(exploration: Exploration, condition: _Condition) -> bool:
     if prover is not None and not all(prover.maps_to(compiled, compiled, perm) for perm in prover.proved):
         return False
     address = exploration.native.predicates_address([compiled])
-    return not np.any(evaluate(search.all_in_memory, address, exploration.request.threads))
+    return not np.any(evaluate(exploration.all_in_memory, address, exploration.request.threads))

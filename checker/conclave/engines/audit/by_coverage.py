@@ -16,6 +16,7 @@ from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import instance_arguments
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.native.predicates import ERROR_BIT
 from conclave.semantics.native.probes import Sample
@@ -35,7 +36,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
     Call it when the search is complete. Raises ``AuditError``.
     """
-    samples = list(exploration.native.samples(exploration.search.remote_records()))
+    samples = list(exploration.compiled.samples(exploration.search.remote_records()))
     audit = _SearchAudit(exploration)
     for sample in samples:
         audit.check_sample(sample)
@@ -43,7 +44,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     if exploration.system.gaps is not None:
         from conclave.engines.audit.gaps import audit_gaps
 
-        audit_gaps(exploration.native, exploration.system.gaps)
+        audit_gaps(exploration.compiled, exploration.system.gaps)
 
     has_time = time_budget(exploration.seconds)
     if exploration.has_random_access:
@@ -55,7 +56,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     else:
         from conclave.engines.audit.random_runs import RandomRunAudit
 
-        RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
+        RandomRunAudit(exploration.compiled.system, ()).confirm((), exploration.seconds)
 
     # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
@@ -70,21 +71,21 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     from conclave.engines.audit.unreached import unreached_lines
 
     taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
-    return unreached_lines(exploration.system, {node for branches in taken for node, _ in branches})
+    return unreached_lines(exploration.compiled.system, {node for branches in taken for node, _ in branches})
 
 
 @activity(AUDIT)
 def audit_atoms(exploration: Exploration) -> None:
     """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
-    if Traits.of(exploration.model).has_compiled_steps:
+    if isinstance(exploration.native, NativeSystem) and Traits.of(exploration.model).has_compiled_steps:
         audit = _SearchAudit(exploration)
-        for sample in exploration.native.samples(only_later=True):
+        for sample in exploration.compiled.samples(only_later=True):
             audit.check_sample(sample)
 
 
 def _in_random_order(exploration: Exploration) -> Iterator[Words]:
     """Yield all states in golden-ratio strides, so that the first few already cover all depths."""
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     stride = int(_GOLDEN_SECTION * search.states) or 1
     # Only a stride that is coprime to the number of states visits them all.
     while gcd(stride, search.states) != 1:
@@ -96,8 +97,8 @@ class _SearchAudit:
     """Compares the machine code of a search with the interpreter."""
 
     def __init__(self, exploration: Exploration) -> None:
-        self._native = exploration.native
-        self._system = exploration.system
+        self._native = exploration.compiled
+        self._system = self._native.system
         self._comparison = StateComparison(self._system)
         self._step = self._native.address("step")
         self._check = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(self._native.check)

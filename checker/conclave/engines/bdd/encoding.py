@@ -110,7 +110,7 @@ class Encoding:
         zero = self.terms.int(0)
         self.horizon = []
         for cut in system.cut_off:
-            instance = Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero)
+            instance = Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, zero, (), never, {})
             self.horizon += self._steps(instance, cut.block)
 
     @property

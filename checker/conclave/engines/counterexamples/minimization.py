@@ -48,7 +48,7 @@ def minimize_counterexamples(exploration: Exploration, result: Run) -> Run:
 
 
 def _can_minimize(exploration: Exploration, verdict: Verdict) -> bool:
-    search = exploration.search.unreduced
+    search = exploration.unreduced
     trace = verdict.trace
     if verdict.outcome is Outcome.MODEL_ERROR or trace is None or len(trace) < 2 or search is None:
         return False
@@ -60,10 +60,10 @@ class _Minimizer:
     """The state graph of the first BFS levels, built once for all violations."""
 
     def __init__(self, exploration: Exploration, levels: int) -> None:
-        assert exploration.search.unreduced is not None
+        assert exploration.unreduced is not None
         self._exploration = exploration
         self._levels = levels
-        self._search = exploration.search.unreduced
+        self._search = exploration.unreduced
         graph = build_graph(self._search, exploration.request.threads, levels=levels)
         self._labels = Labels(exploration.system, graph.labels)
         self._faults, self._actors = self._labels.actors()
@@ -76,7 +76,7 @@ class _Minimizer:
         graph = self._graph
         prop = exploration.properties[k]
         search = self._search
-        unpack = exploration.native.layout.unpack
+        unpack = exploration.native.unpack
 
         path = simplest_path(graph, self._violating(k, prop), self._faults, self._actors)
         if path is None or verdict.trace is None or len(path.steps) != verdict.trace.depth:

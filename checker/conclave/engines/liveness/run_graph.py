@@ -63,7 +63,7 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.transitions.expr import Expr, Terms
-from conclave.semantics.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.transitions.system import LabeledSystem, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.engines.search.memory.state_graph import StateGraph
@@ -117,7 +117,7 @@ class RunGraph:
     def __init__(self, exploration: Exploration) -> None:
         from conclave.engines.search.memory.state_graph import build_graph
 
-        search = exploration.search.all_in_memory
+        search = exploration.all_in_memory
         request = exploration.request
         memory = request.memory
         self.free_memory = memory_after_graph(search.states, search.transitions, search.memory, memory)
@@ -171,7 +171,9 @@ class RunGraph:
     def trimmed(self) -> Trimmed:
         """The graph without the horizon and the faults that cannot recur. Its core is mostly the few steady states."""
         graph = self.graph
-        is_spent = np.isin(self.labels.rules(), [*spent_faults(self.exploration.system)])
+        system = self.exploration.system
+        spent = spent_faults(system) if isinstance(system, TransitionSystem) else ()
+        is_spent = np.isin(self.labels.rules(), [*spent])
         followed = ~is_spent & ~self.labels.horizon()
         return trim(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), (graph.labels, followed))
 
@@ -192,7 +194,7 @@ class RunGraph:
         if exploration.system.ignored:
             raise NoConcreteRun("the minimum of a counter may rise when an ignored message is skipped")
 
-        search = exploration.search.all_in_memory
+        search = exploration.all_in_memory
         max_mask = (1 << len(kinds)) - 1
         masks = weigh(search, exploration.native.advances, self.graph.offsets, max_mask, exploration.request.threads)
         return {kind: np.asarray(masks >> k & 1, np.bool_) for k, kind in enumerate(kinds)}
@@ -406,7 +408,7 @@ def evaluate_predicates(
     for start in range(0, len(predicates), PREDICATES_PER_PASS):
         batch = predicates[start : start + PREDICATES_PER_PASS]
         address = exploration.native.predicates_address(batch)
-        masks = evaluate(exploration.search.all_in_memory, address, exploration.request.threads, wanted=wanted)
+        masks = evaluate(exploration.all_in_memory, address, exploration.request.threads, wanted=wanted)
         any_state = int(np.bitwise_or.reduce(masks, initial=0))
         for bit in range(len(batch)):
             if any_state >> bit & 1:
@@ -434,7 +436,7 @@ def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
     return not has_cycle(offsets, targets, region)
 
 
-def _ticks_in_each_cycle(graph: StateGraph, system: TransitionSystem) -> bool:
+def _ticks_in_each_cycle(graph: StateGraph, system: LabeledSystem) -> bool:
     is_instant = np.array([not (is_tick(rule) or rule in HORIZONS) for rule in system.rules])
     followed = np.repeat(is_instant, np.diff(system.rule_start))
     everywhere = np.zeros(graph.offsets.size - 1, np.int32)
@@ -454,7 +456,7 @@ def memory_after_graph(states: int, transitions: int, used: int, memory: int) ->
 
 def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
     """Return a callback that reports the progress of graph construction, and raises ``GaveUp`` at the deadline."""
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     request = exploration.request
     started = time.perf_counter()
 
@@ -507,7 +509,7 @@ def weigh_transitions(exploration: Exploration, values: Sequence[Expr], offsets:
 
     address = exploration.native.weights_address(values)
     max_value = max((value.high for value in values), default=0)
-    return weigh(exploration.search.all_in_memory, address, offsets, max_value, exploration.request.threads)
+    return weigh(exploration.all_in_memory, address, offsets, max_value, exploration.request.threads)
 
 
 def check_growing(

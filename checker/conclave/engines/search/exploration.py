@@ -35,7 +35,7 @@ from conclave.semantics.requests.progress import Progress, RateMeter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.transitions.system import CellState, TransitionSystem
+from conclave.semantics.transitions.system import CellState, LabeledSystem, TransitionSystem
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -44,11 +44,12 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from conclave.engines.search.background_compile import BackgroundCompile
-    from conclave.engines.search.memory.memory_search import MemorySearch
+    from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch
     from conclave.engines.search.memory.search_problem import SearchProblem
     from conclave.engines.search.memory.state_graph import StateGraph
     from conclave.engines.search.persistence import OnCluster, Persistence
     from conclave.semantics.native.compiled import NativeSystem
+    from conclave.semantics.native.executable import ExecutableSystem
 
 _FIRST_SLICE = 0.02
 """Seconds before the first progress report. The slices then grow to ``_SLICE``."""
@@ -75,8 +76,7 @@ class Exploration:
     """A search together with its compiled model, for further analysis of its states."""
 
     request: Request
-    system: TransitionSystem
-    native: NativeSystem
+    native: ExecutableSystem
     problem: SearchProblem
     search: Search
     properties: tuple[Property, ...]
@@ -88,6 +88,18 @@ class Exploration:
     """The state graph, if it was built before the temporal properties ask for it."""
     counterexamples: dict[tuple[int, int], Trace] = field(default_factory=dict)
     """The runs that were replayed so far, by the numbers of the property and of the violating state."""
+
+    @property
+    def system(self) -> LabeledSystem:
+        return self.native.system
+
+    @property
+    def compiled(self) -> NativeSystem:
+        """The compiled model, whose expressions may be analyzed. A search of the interpreter's table has none."""
+        from conclave.semantics.native.compiled import NativeSystem
+
+        assert isinstance(self.native, NativeSystem), "a table of states has no expressions"
+        return self.native
 
     @property
     def model(self) -> Model:
@@ -116,11 +128,24 @@ class Exploration:
     @property
     def has_random_access(self) -> bool:
         """Whether every state can be looked up by its number, which requires that all are in memory."""
-        try:
-            self.search.all_in_memory  # noqa: B018
-        except MemoryError:
-            return False
-        return True
+        return self._local_search is not None
+
+    @property
+    def all_in_memory(self) -> MemorySearch:
+        """The search that holds all states or representatives. Raises ``MemoryError`` if there is none."""
+        if self._local_search is None:
+            raise MemoryError("the states are on disk, and what runs do is decided in memory only")
+        return self._local_search.all_in_memory
+
+    @property
+    def unreduced(self) -> MemorySearch | None:
+        return None if self._local_search is None else self._local_search.unreduced
+
+    @property
+    def _local_search(self) -> RandomAccessSearch | None:
+        from conclave.engines.search.memory.memory_search import RandomAccessSearch
+
+        return self.search if isinstance(self.search, RandomAccessSearch) else None
 
     @cached_property
     def sample_search(self) -> MemorySearch | None:
@@ -129,7 +154,7 @@ class Exploration:
 
         with suppress(MemoryError):
             if self.has_random_access:
-                return self.search.all_in_memory
+                return self.all_in_memory
             search = start_search(self.problem, _SAMPLE_BYTES, threads=1)
             while search.transitions < _SAMPLE_TRANSITIONS and search.advance(_FIRST_SLICE) is SearchStatus.RUNNING:
                 pass
@@ -137,7 +162,7 @@ class Exploration:
         return None
 
     def state(self, number: int) -> State:
-        return self.system.decode(self.native.layout.unpack(self.search.state(number)))
+        return self.system.decode(self.native.unpack(self.search.state(number)))
 
     def trace(self, number: int) -> Trace:
         """Replay a shortest run to a state."""
@@ -152,12 +177,12 @@ class Exploration:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
         if self.system.ignored or self.system.gaps:
             return self.decode_lasso(states, labels, len(labels))[:2]
-        cells = [self.native.layout.unpack(row) for row in states]
+        cells = [self.native.unpack(row) for row in states]
         initial = self.system.decode(cells[0])
         if self.system.reduction:
             from conclave.engines.search.eager_runs import with_eager_steps
 
-            cells, labels = with_eager_steps(self.native, cells, labels)
+            cells, labels = with_eager_steps(self.compiled, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
         return initial, steps
 
@@ -169,9 +194,9 @@ class Exploration:
             return *self.decode_path(states, labels), prefix_length
         from conclave.engines.search.restored_runs import RestoredRun
 
-        initial, *targets = map(self.native.layout.unpack, states)
+        initial, *targets = map(self.native.unpack, states)
         path = list(zip(labels.tolist(), targets, strict=True))
-        run = RestoredRun(self.system, initial)
+        run = RestoredRun(self.compiled.system, initial)
         run.follow(path[:prefix_length])
         loop_start = run.repeat(path[prefix_length:])
         return run.initial, run.steps, loop_start
@@ -204,7 +229,7 @@ def explore(
     for_graph: bool = False,
     system: TransitionSystem | None = None,
     meter: Meter | None = None,
-    tabled: NativeSystem | None = None,
+    tabled: ExecutableSystem | None = None,
     initial: Sequence[CellState] | None = None,
     on_slice: Callable[[Exploration], None] | None = None,
 ) -> Exploration:
@@ -224,12 +249,13 @@ def explore(
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
     """
-    native = tabled
-    if native is None:
+    compiled = None
+    if tabled is None:
         # The labels in a checkpoint must not depend on what the compiler can prune.
         system = system or compile_for_search(request, properties, meter, may_prune=persistence is None)
-        native = _start_machine_code(request, system)
-    system = native.system
+        compiled = _start_machine_code(request, system)
+    native = compiled or tabled
+    assert native is not None
 
     # LLVM may still be compiling in another thread, so these imports overlap with it.
     from conclave.engines.search.background_compile import BackgroundCompile
@@ -237,49 +263,48 @@ def explore(
     from conclave.engines.search.memory.sleep_sets import concurrency_of, footprints_of
     from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
-    # Sleep sets need single steps, which a reduced system does not have.
-    footprints = None if system.skips_states or tabled else cache(partial(footprints_of, system, persistence is None))
-    problem = _search_problem(request, system, native, properties, footprints)
+    footprints = None
+    if compiled and not compiled.system.skips_states:  # sleep sets need single steps
+        footprints = cache(partial(footprints_of, compiled.system, persistence is None))
+        if compiled.is_being_compiled:  # they cost no time then; otherwise only a search that grows large computes them
+            with interruptible(request.deadline):
+                footprints()
+
+    problem = _search_problem(request, native, properties)
     if initial is not None:
         import numpy as np
 
-        problem = replace(problem, initial=np.stack([native.layout.pack(state) for state in initial]))
+        assert compiled is not None
+        problem = replace(problem, initial=np.stack([compiled.layout.pack(state) for state in initial]))
 
     decided_after = threshold(_MIN_TRANSITIONS, low=1) if stop_when_decided else None
     driver: SearchDriver
     persistent: PersistentSearch | None = None
     if persistence is not None:
-        assert footprints is not None
-        driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
+        assert compiled is not None and footprints is not None
+        driver = persistent = persistence.begin(request, properties, compiled, problem, footprints, decided_after)
     else:
         new_search = partial(
             start_search, problem, request.memory, request.threads, footprints, decided_after, for_graph
         )
-        if may_reduce and not tabled:
-            driver = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
+        if may_reduce and compiled:
+            driver = SymmetryReduction(request, compiled, problem, new_search, decided_after, for_graph)
         else:
             driver = new_search()
 
-    exploration = Exploration(
-        request=request,
-        system=system,
-        native=native,
-        problem=problem,
-        search=driver.current,
-        properties=tuple(properties),
-        persistent=persistent,
-    )
+    exploration = Exploration(request, native, problem, driver.current, tuple(properties), persistent=persistent)
     concurrency = cache(lambda: concurrency_of(footprints() if footprints else ()))
     monitor = _Monitor(exploration, on_violation, for_graph, concurrency)
     started = time.perf_counter()
-    optimizer = BackgroundCompile(native, driver, request.budget, request.has_company)
+    optimizer = BackgroundCompile(compiled, driver, request.budget, request.has_company) if compiled else None
     try:
         _run_in_slices(exploration, driver, monitor, optimizer, started, on_slice)
     except KeyboardInterrupt:
         # A deadline interrupts in the same way as Ctrl-C.
         exploration.interrupted = not exploration.is_out_of_time
     finally:
-        optimizer.stop()
+        if optimizer is not None:
+            optimizer.stop()
 
     exploration.search = driver.current
     exploration.seconds = time.perf_counter() - started
@@ -315,13 +340,7 @@ def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSys
         return compile_native(system, None if has_time else False, is_probed)
 
 
-def _search_problem(
-    request: Request,
-    system: TransitionSystem,
-    native: NativeSystem,
-    properties: Sequence[Property],
-    footprints: Callable[[], object] | None,
-) -> SearchProblem:
+def _search_problem(request: Request, native: ExecutableSystem, properties: Sequence[Property]) -> SearchProblem:
     """Wait for the machine code, and collect what a search needs to know about the model."""
     import numpy as np
 
@@ -329,9 +348,6 @@ def _search_problem(
     from conclave.engines.search.memory.search_problem import SearchProblem
 
     with interruptible(request.deadline):
-        # While LLVM is at work, the footprints cost no time. Otherwise only a search that grows large computes them.
-        if footprints and native.is_being_compiled:
-            footprints()
         step = native.step
 
     masks = dict.fromkeys(Scope, 0)
@@ -344,8 +360,8 @@ def _search_problem(
         words=native.words,
         fanout=native.fanout,
         initial=native.initial,
-        rule_start=np.array(system.rule_start, np.uint32),
-        situation_of=situations(system.rules),
+        rule_start=np.array(native.system.rule_start, np.uint32),
+        situation_of=situations(native.system.rules),
         always=masks[Scope.ALWAYS],
         quiescent=masks[Scope.QUIESCENT],
         terminal=masks[Scope.STUCK],
@@ -357,7 +373,7 @@ def _run_in_slices(
     exploration: Exploration,
     driver: SearchDriver,
     monitor: _Monitor,
-    optimizer: BackgroundCompile,
+    optimizer: BackgroundCompile | None,
     started: float,
     on_slice: Callable[[Exploration], None] | None,
 ) -> None:
@@ -373,7 +389,8 @@ def _run_in_slices(
         monitor.end_slice(search, now - slice_start)
         monitor.report_violations()
         progress = monitor.progress(rate.update(now, search.transitions))
-        optimizer.poll(now - started)
+        if optimizer is not None:
+            optimizer.poll(now - started)
         if request.on_progress is not None:
             request.on_progress(progress)
         if on_slice is not None:
@@ -449,7 +466,7 @@ class _Monitor:
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             from conclave.engines.search.eager_runs import reduction_pays_off
 
-            self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
+            self._reduction_pays_off = reduction_pays_off(exploration.compiled, exploration.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach
         return replace(progress, is_promising=is_promising)

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from enum import Enum
-from itertools import pairwise
 from typing import TYPE_CHECKING, Protocol
 
 from conclave.base.errors import InternalError
@@ -21,8 +20,6 @@ if TYPE_CHECKING:
 
     import numpy as np
     from numpy.typing import NDArray
-
-    from conclave.engines.search.memory.memory_search import MemorySearch
 
 
 class NoConcreteRun(InternalError):
@@ -103,22 +100,6 @@ class Search(ABC):
     def status(self) -> SearchStatus:
         """The current status."""
 
-    @property
-    def all_in_memory(self) -> MemorySearch:
-        """The in-memory search that holds all states or representatives. Raises ``MemoryError`` if there is none."""
-        raise MemoryError("the states are on disk, and what runs do is decided in memory only")
-
-    @property
-    def level_sizes(self) -> list[int]:
-        """The number of stored states in each complete level."""
-        starts = self.all_in_memory.numbering().starts.sum(axis=1).tolist()
-        return [end - start for start, end in pairwise(starts[: self.depth + 2])]
-
-    @property
-    def unreduced(self) -> MemorySearch | None:
-        """An in-memory search of the first levels without symmetry reduction, if there is one."""
-        return None
-
     # Sizes.
 
     @property
@@ -135,6 +116,11 @@ class Search(ABC):
     @abstractmethod
     def depth(self) -> int:
         """The level being expanded; at the end, the distance to the farthest state."""
+
+    @property
+    @abstractmethod
+    def level_sizes(self) -> list[int]:
+        """The number of stored states in each complete level."""
 
     @property
     @abstractmethod

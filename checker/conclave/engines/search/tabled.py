@@ -1,14 +1,14 @@
-"""Presents a ``StateTable`` as a compiled model, so that the search and all verdicts are those of any other.
+"""Presents a ``StateTable`` as an ``ExecutableSystem``, so that the search and all verdicts are those of any other.
 
-A packed state is its number in the table, and the machine code copies rows of arrays. What an expression would compute,
-such as a predicate, is a *column*: a cell beyond those of the model, whose value is listed for each state.
+A packed state is its number in the table, and the machine code copies rows of arrays. A guard or a predicate is a
+*column*: a cell beyond those of the model, whose value is listed for each state. There are no expressions for updates.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
@@ -28,7 +28,8 @@ from conclave.semantics.frontend import core
 from conclave.semantics.interpreter.horizon import at_horizon
 from conclave.semantics.interpreter.interpreter import instance_arguments
 from conclave.semantics.interpreter.marks import Marks, TooMuchWork
-from conclave.semantics.native.compiled import MAX_LABELS, NativeSystem
+from conclave.semantics.native.compiled import MAX_LABELS
+from conclave.semantics.native.executable import ExecutableSystem
 from conclave.semantics.native.jit import JitModule
 from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.native.layout import StateLayout
@@ -39,10 +40,12 @@ from conclave.semantics.transitions.expr import Expr, Op, Sort
 from conclave.semantics.transitions.system import (
     CellState,
     CutOffStep,
-    Instance,
     LabelBlock,
+    LabeledStep,
+    LabeledSystem,
     Predicate,
     TransitionSystem,
+    block_with,
 )
 
 _STEP = """
@@ -124,19 +127,25 @@ class Tabulation:
         return None
 
 
-class _NumberLayout(StateLayout):
-    """Unpacks the number of a state. Its ``bits`` are those that the compiled model would take, or fewer."""
+@dataclass(frozen=True)
+class _TabledStep(LabeledStep):
+    """A step that is known by its transitions, each of which is a pair of state numbers."""
 
-    def __init__(self, sketch: TransitionSystem, table: StateTable) -> None:
-        super().__init__(sketch)
-        self.cells_of = cache(lambda number: sketch.encode(table.states[number]))
+    transitions: Sequence[tuple[int, int]]
+    cells_of: Callable[[int], CellState]
 
-    def unpack(self, words: NDArray[np.uint64]) -> CellState:
-        return self.cells_of(int(words[0]))
+    def may_change(self, cell: int) -> bool:
+        return any(before != after for before, after in self._values(cell))
+
+    def may_replace_head(self, queue: int) -> bool:
+        return any(before and after and after[: len(before)] != before for before, after in self._values(queue))
+
+    def _values(self, cell: int) -> Iterator[tuple[Any, Any]]:
+        return ((self.cells_of(source)[cell], self.cells_of(target)[cell]) for source, target in self.transitions)
 
 
-class TabledSystem(NativeSystem):
-    """A table as machine code. Its ``system`` has an instance for each label that occurs, without guard or updates."""
+class TabledSystem(ExecutableSystem):
+    """A table as machine code. Its ``bits`` are those that the compiled model would take, or fewer."""
 
     def __init__(
         self,
@@ -159,10 +168,9 @@ class TabledSystem(NativeSystem):
         self.sketch = sketch
         self.reached: set[core.Node | None] = {*table.marks.nodes(table.passed), *table.marks.unmarked}
         """The statements that a transition or a state property has run."""
-        self._layout = self.layout = _NumberLayout(sketch, table)
+        self._cells_of = cache(lambda number: sketch.encode(table.states[number]))
         self.words = 1
-        self.is_optimized = True
-        self.gaps = None
+        self.bits = StateLayout(sketch).bits
 
         predicates = [self._predicate(prop.name, column) for prop, column in zip(properties, values, strict=True)]
         for k, prop in enumerate(properties):
@@ -172,7 +180,6 @@ class TabledSystem(NativeSystem):
         self.system = self._system(tuple(predicates))
 
         self.fanout = max([1, *map(len, self._edges)])
-        self.initial = np.arange(table.initial, dtype=np.uint64).reshape(-1, 1)
         self._functions = {
             "step": self._step_function(lambda state, edge: edge[0]),
             "advances": self._step_function(lambda state, edge: edge[2]),
@@ -181,7 +188,7 @@ class TabledSystem(NativeSystem):
 
     # The system.
 
-    def _system(self, predicates: tuple[Predicate, ...]) -> TransitionSystem:
+    def _system(self, predicates: tuple[Predicate, ...]) -> LabeledSystem:
         sketch = self.sketch
         blocks, rule_start = self._blocks()
         sends: defaultdict[int, dict[int, int]] = defaultdict(dict)
@@ -213,19 +220,21 @@ class TabledSystem(NativeSystem):
             cut_off.append(CutOffStep(replace(block, first=0), self._column(states, Sort.BOOL), message_code))
         self._at_horizon = {number: 1 for states in cut.values() for number in states}
 
-        system = replace(
-            sketch,
+        return LabeledSystem(
             model=self._table.model,
+            cells=sketch.cells,
+            constants=sketch.constants,
+            rules=sketch.rules,
+            instances=tuple(self._steps([*blocks.values()], sends)),
             blocks=tuple(blocks.values()),
             rule_start=rule_start,
             predicates=predicates,
+            places=sketch.places,
             compile_predicate=self._later_predicate,
+            horizon=sketch.horizon,
             cut_off=tuple(cut_off),
+            terms=sketch.terms,
         )
-        labels = sorted({*sends, *(block.first for block in system.blocks if block.rule in self._possible_rules)})
-        changed = self._replaced_heads(system)
-        instances = (self._instance(system.block_of(k), k, sends[k], changed[k]) for k in labels)
-        return replace(system, instances=tuple(instances))
 
     def _blocks(self) -> tuple[dict[tuple[int, tuple[Any, ...]], LabelBlock], tuple[int, ...]]:
         """Label the instances that occur in the table or in the sketch, in the compiler's order."""
@@ -233,7 +242,6 @@ class TabledSystem(NativeSystem):
         found: list[dict[tuple[Any, ...], tuple[Argument, ...]]] = [{} for _ in rules]
         for instance in self.sketch.instances:
             found[instance.rule][_values(instance.arguments)] = instance.arguments
-        self._possible_rules = {instance.rule for instance in self.sketch.instances}
         for r, step, _ in (entry for steps in self._table.steps for entry in steps):
             arguments = instance_arguments(rules[r], step)
             found[r][_values(arguments)] = arguments
@@ -255,24 +263,19 @@ class TabledSystem(NativeSystem):
             raise NeedsCompiler
         return blocks, tuple(rule_start)
 
-    def _replaced_heads(self, system: TransitionSystem) -> defaultdict[int, set[int]]:
-        """Return, by label, the FIFO links whose first message it replaces, and the loss budgets that it raises."""
-        replaced: defaultdict[int, set[int]] = defaultdict(set)
-        queues = {block.queue for block in system.blocks if block.queue is not None}
-        budgets = [cell.number for cell in system.cells if cell.variable.endswith("_losses_left")]
-        for number, edges in enumerate(self._edges if queues else ()):
-            before = self._layout.cells_of(number)
-            filled = [queue for queue in queues if before[queue]]
+    def _steps(self, blocks: Sequence[LabelBlock], sends: Mapping[int, Mapping[int, int]]) -> Iterator[LabeledStep]:
+        """Yield a step for each label that occurs, and for each block of a rule that the sketch finds possible."""
+        transitions = defaultdict(list)
+        for source, edges in enumerate(self._edges):
             for label, target, _ in edges:
-                after = self._layout.cells_of(target)
-                replaced[label].update(q for q in filled if after[q] and after[q][: len(before[q])] != before[q])
-                replaced[label].update(cell for cell in budgets if after[cell] > before[cell])
-        return replaced
+                transitions[label].append((source, target))
 
-    def _instance(self, block: LabelBlock, label: int, sends: Mapping[int, int], replaced: set[int]) -> Instance:
-        terms = self._terms
-        updates = dict.fromkeys(replaced, terms.false)  # all that ``queues_with_unstable_head`` needs
-        return Instance(block.rule, label, block.arguments, terms.true, (), terms.false, updates, self._column(sends))
+        possible = {instance.rule for instance in self.sketch.instances}
+        for label in sorted({*transitions, *(block.first for block in blocks if block.rule in possible)}):
+            block = block_with(blocks, label)
+            guard = self._column({source: 1 for source, _ in transitions[label]}, Sort.BOOL)
+            sent = self._column(sends[label])
+            yield _TabledStep(block.rule, label, block.arguments, guard, sent, transitions[label], self._cells_of)
 
     def _column(self, values: Mapping[int, int], kind: Sort = Sort.INT) -> Expr:
         """Return an expression with these values by state, and 0 in other states."""
@@ -317,7 +320,7 @@ class TabledSystem(NativeSystem):
     def _value(self, expr: Expr, state: int) -> Any:
         if expr.op is Op.CELL and expr.data >= self._first_column:
             return self._columns[expr.data - self._first_column].get(state, 0)
-        return value_of(expr, [self._value(part, state) for part in expr.args], self._layout.cells_of(state))
+        return value_of(expr, [self._value(part, state) for part in expr.args], self._cells_of(state))
 
     # The machine code.
 
@@ -348,8 +351,11 @@ class TabledSystem(NativeSystem):
         return self._functions[function]
 
     @property
-    def is_being_compiled(self) -> bool:
-        return False
+    def initial(self) -> NDArray[np.uint64]:
+        return np.arange(self._table.initial, dtype=np.uint64).reshape(-1, 1)
+
+    def unpack(self, words: NDArray[np.uint64]) -> CellState:
+        return self._cells_of(int(words[0]))
 
     def relevant_bits(self, selected: int) -> list[int]:
         return [(1 << 64) - 1]
@@ -360,9 +366,6 @@ class TabledSystem(NativeSystem):
     def weights_address(self, values: Sequence[Expr]) -> int:
         by_label = {instance.label: value for instance, value in zip(self.system.instances, values, strict=True)}
         return self._step_function(lambda state, edge: self._value(by_label[edge[0]], state))
-
-    def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[Any]:
-        return iter(())
 
 
 def _values(arguments: Sequence[Argument]) -> tuple[Any, ...]:

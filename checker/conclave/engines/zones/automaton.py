@@ -116,7 +116,7 @@ class Automaton:
 
     def _move(self, kind: Kind, block: LabelBlock, guard: Expr, updates: dict[int, Expr], *bounds: Bound) -> Move:
         terms = self._terms
-        instance = Instance(block.rule, 0, block.arguments, guard, (), terms.false, updates, terms.int(0))
+        instance = Instance(block.rule, 0, block.arguments, guard, terms.int(0), (), terms.false, updates)
         return Move(kind, self.control.rules[block.rule], block, instance, bounds)
 
     def _bounds_of_expiry(self, rule: Rule, block: LabelBlock) -> Iterator[Bound]:

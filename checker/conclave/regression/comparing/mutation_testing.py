@@ -397,7 +397,7 @@ def fingerprint(request: Request) -> str:
     except MemoryError:
         return ""
 
-    places = exploration.native.layout.places
+    places = exploration.compiled.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
     rules = [scheduling(request.model, rule) for rule in request.model.rules]
     digest.update(repr((Traits.of(request.model).tick_length(), rules)).encode())

@@ -317,7 +317,7 @@ def _link_titles(model: Model, network: str) -> Iterator[str]:
 
 
 def packed_states(exploration: Exploration) -> NDArray[np.uint64]:
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     return np.concatenate([block.copy() for level in range(search.depth + 1) for block in level_blocks(search, level)])
 
 
@@ -331,7 +331,7 @@ def _value_ids(
     title: str, exploration: Exploration, words: NDArray[np.uint64], typ: Type, cells: Sequence[int], table: ValueTable
 ) -> NDArray[np.int64]:
     """Return the interned value of ``cells`` in each state. Each distinct value is decoded only once."""
-    layout = exploration.native.layout
+    layout = exploration.compiled.layout
     constants = exploration.system.constants
     fields = [place for cell in cells if cell in layout.places for place in layout.places[cell].fields]
     parts = [(words[:, f.word] >> np.uint64(f.shift) & np.uint64(f.mask)).astype(np.int64) for f in fields]

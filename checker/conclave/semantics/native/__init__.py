@@ -1,6 +1,7 @@
 """Compiles a transition system to machine code with LLVM, over states that are bit-packed into 64-bit words.
 
-Start with ``compiled.py``, which gives a search the addresses of the generated functions.
+Start with ``compiled.py``, which gives a search the addresses of the generated functions. ``executable.py`` is
+the part of its interface that a table of states offers, too.
 
 - States: ``layout.py`` places the cells, as ``word_packing.py`` groups them, and ``queues.py`` encodes queues.
   ``initial_states.py`` lists the initial states.

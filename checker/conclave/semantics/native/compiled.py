@@ -21,6 +21,7 @@ from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.stopwatch import COMPILATION, activity
 from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.native.assembly import ModuleBuilder
+from conclave.semantics.native.executable import ExecutableSystem
 from conclave.semantics.native.jit import JitModule, SubprocessJitModule
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.native.predicates import add_check
@@ -28,7 +29,7 @@ from conclave.semantics.native.probes import Probes, Sample, read_records
 from conclave.semantics.native.step import add_step
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.transitions.expr import Expr, Terms, cells_in
-from conclave.semantics.transitions.system import Predicate, Reduction, TransitionSystem
+from conclave.semantics.transitions.system import CellState, Predicate, Reduction, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np
@@ -65,15 +66,13 @@ class TooManyLabels(GaveUp):
         )
 
 
-class NativeSystem:
-    """The machine code of a transition system. Its addresses are valid while this object lives.
+class NativeSystem(ExecutableSystem):
+    """The machine code of a transition system, whose states are packed as ``layout`` says.
 
     Large systems start with unoptimized code, which slows the search by 5 to 20 %; see ``compile_optimized``.
-
-    layout: the positions of the cells in a packed state.
-    words: the number of 64-bit words per state.
-    fanout: an upper bound on the successors of a state, at least 1.
     """
+
+    system: TransitionSystem
 
     def __init__(self, system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> None:
         is_table_too_large = system.labels > FEW_LABELS and system.labels * _LABEL_BYTES > default_memory()
@@ -83,6 +82,7 @@ class NativeSystem:
         self.system = system
         self.layout = StateLayout(system)
         self.words = self.layout.words
+        self.bits = self.layout.bits
         self.fanout = system.fanout
 
         module = ModuleBuilder()
@@ -109,10 +109,7 @@ class NativeSystem:
 
     @property
     def step(self) -> int:
-        """The address of the function that writes all successors and their labels; see ``add_step``.
-
-        If the system has a reduction, that is applied to them; see ``add_reduced_step``.
-        """
+        """If the system has a reduction, that is applied to the successors; see ``add_reduced_step``."""
         if self.gaps is not None:
             return self.address("saturated_step")
         return self.address("reduced_step" if self.system.skips_states else "step")
@@ -125,24 +122,13 @@ class NativeSystem:
     def address(self, function: str) -> int:
         return self._code.address(function)
 
-    @property
-    def advances(self) -> int:
-        """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
-        return self.address("advances")
+    def unpack(self, words: NDArray[np.uint64]) -> CellState:
+        return self.layout.unpack(words)
 
     @property
     def is_being_compiled(self) -> bool:
         """Whether reading ``step`` would block."""
         return self._initial_code.is_compiling
-
-    @property
-    def check(self) -> int:
-        """The address of ``uint64 check(const uint64* state, uint64 part)``.
-
-        A part is a batch of ``PER_CHECK`` predicates. Bit k of the result is set if its k-th predicate is false or has
-        a model error, and ``ERROR_BIT`` if any has a model error.
-        """
-        return self.address("check")
 
     def compile_optimized(self) -> SubprocessJitModule:
         """Start an optimizing compilation in the background, for ``switch_to``.
@@ -165,16 +151,13 @@ class NativeSystem:
         return _PROCESS_START_SECONDS + self.assembly.count("\n") * _SECONDS_PER_LINE
 
     def relevant_bits(self, selected: int) -> list[int]:
-        """Return, per word, the bits that affect the predicates in the mask ``selected`` or any predicate's model
-        error.
-        """
         predicates = self.system.predicates
         values = [predicate.value for k, predicate in enumerate(predicates) if selected >> k & 1]
         return self.layout.masks(cells_in([*values, *(predicate.error for predicate in predicates)]))
 
     @cached_property
     def initial(self) -> NDArray[np.uint64]:
-        """The packed initial states, one per row. Raises ``UsageError`` if there are too many to enumerate."""
+        """Raises ``UsageError`` if there are too many to enumerate."""
         from conclave.semantics.native.initial_states import initial_words
 
         words = initial_words(self.system, self.layout)
@@ -200,10 +183,6 @@ class NativeSystem:
         return allowed
 
     def predicates_address(self, predicates: Sequence[Predicate]) -> int:
-        """Compile ``uint64 holds(const uint64* state, uint64 part)`` and return its address.
-
-        Parts are as for ``check``. Bit k of the result is set if the k-th predicate is true and has no model error.
-        """
         module = ModuleBuilder()
         is_probed = self._probes is not None and any(predicate.python for predicate in predicates)
         probes = Probes(module, self.layout, self._branches) if is_probed else None
@@ -216,9 +195,33 @@ class NativeSystem:
         return code.address("holds")
 
     def weights_address(self, values: Sequence[Expr]) -> int:
-        """Compile a function that computes a weight per transition, and return its address; see ``NativeWeights``."""
-        self._weights = NativeWeights(self, values)  # keeps the address valid until the next call
-        return self._weights.address
+        system = self.system
+        # A step's label is its base label plus its message code, so use 0 and the weight.
+        pairs = zip(system.instances, values, strict=True)
+        weighted = [replace(step, label=0, message_code=value, raw_updates=None) for step, value in pairs]
+        if self.gaps is None:  # else the successors decide how many transitions a step has
+            weighted = [replace(step, updates={}) for step in weighted]
+
+        # Stubborn sets decide which transitions exist. Eager steps and resets only change the states.
+        reduction = None
+        if system.reduction:
+            reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
+        weighing = replace(
+            system,
+            instances=tuple(weighted),
+            normalizer=None,
+            reduction=reduction,
+            ignored=system.ignored if system.gaps else (),
+        )
+
+        module = ModuleBuilder()
+        add_step(module, weighing, self.layout)
+        function = "reduced_step" if reduction else "step"
+        if self.gaps is not None:
+            self.gaps.add_step(module)
+            function = "saturated_step"
+        self._weights = JitModule(module.text(), optimized=False)  # keeps the address valid until the next call
+        return self._weights.address(function)
 
     def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[Sample]:
         """Yield the samples that the probes recorded here and in other processes that ran the same ``assembly``.
@@ -253,41 +256,3 @@ def compile_native(system: TransitionSystem, optimized: bool | None = None, is_p
     is_probed: whether the code records a sample state for each branch taken; see ``probes.py``.
     """
     return NativeSystem(system, optimized, is_probed)
-
-
-class NativeWeights:
-    """Machine code that computes a weight per transition. The address is valid while this object lives.
-
-    values: the weight of each rule instance, as an expression over the pre-state in the range 0 to 2^32 - 1.
-    address: a function like ``step``, with the same successor order, that writes weights instead of labels. The states
-        that it writes are meaningless.
-    """
-
-    def __init__(self, native: NativeSystem, values: Sequence[Expr]) -> None:
-        system = native.system
-        # A step's label is its base label plus its message code, so use 0 and the weight.
-        pairs = zip(system.instances, values, strict=True)
-        weighted = [replace(step, label=0, message_code=value, raw_updates=None) for step, value in pairs]
-        if native.gaps is None:  # else the successors decide how many transitions a step has
-            weighted = [replace(step, updates={}) for step in weighted]
-
-        # Stubborn sets decide which transitions exist. Eager steps and resets only change the states.
-        reduction = None
-        if system.reduction:
-            reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
-        weighing = replace(
-            system,
-            instances=tuple(weighted),
-            normalizer=None,
-            reduction=reduction,
-            ignored=system.ignored if system.gaps else (),
-        )
-
-        module = ModuleBuilder()
-        add_step(module, weighing, native.layout)
-        function = "reduced_step" if reduction else "step"
-        if native.gaps is not None:
-            native.gaps.add_step(module)
-            function = "saturated_step"
-        self._code = JitModule(module.text(), optimized=False)
-        self.address = self._code.address(function)

@@ -6,9 +6,12 @@ that is the same in all initial states is a constant, and occurs in no expressio
 """
 
 import math
+from abc import ABC, abstractmethod
+from bisect import bisect_right
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import Position
@@ -18,7 +21,7 @@ from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.transitions.execution_log import ExecutionLog, RuleExecution
-from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of
 
 MAX_INITIAL = 10_000_000
 """Limit on the number of initial states that are enumerated."""
@@ -87,13 +90,11 @@ class SentMessage:
 
 
 @dataclass(frozen=True)
-class Instance:
+class LabeledStep(ABC):
     """A rule with values for its parameters.
 
-    ``label``: the number of the step. On an unordered link, ``message_code`` (the packed message) is added to it.
+    ``label``: the number of the step.
     ``guard``: the step is enabled, provided that no check fails.
-    ``error``: some check fails. The step then has no successor state.
-    ``updates``: the new value of each cell that changes.
     ``sends``: the number of messages sent.
     """
 
@@ -101,10 +102,28 @@ class Instance:
     label: int
     arguments: tuple[Argument, ...]
     guard: Expr
+    sends: Expr
+
+    @abstractmethod
+    def may_change(self, cell: int) -> bool:
+        """Return False only if the step keeps the value of a cell in all reachable states."""
+
+    @abstractmethod
+    def may_replace_head(self, queue: int) -> bool:
+        """Return False only if the step keeps the head of a queue or empties it, up to the shift of its counters."""
+
+
+@dataclass(frozen=True)
+class Instance(LabeledStep):
+    """A compiled step. On an unordered link, ``message_code`` (the packed message) is added to its label.
+
+    ``error``: some check fails. The step then has no successor state.
+    ``updates``: the new value of each cell that changes.
+    """
+
     checks: tuple[Check, ...]
     error: Expr
     updates: Mapping[int, Expr]
-    sends: Expr
     message_code: Expr | None = None
     advances: Expr | None = None
     """A bit for each kind of unbounded counter, in the order of ``counter_types``: set if the kind's minimum grows."""
@@ -124,6 +143,23 @@ class Instance:
     def own_updates(self) -> Mapping[int, Expr]:
         """What the step writes itself, as opposed to the normalization of counters after it."""
         return self.updates if self.raw_updates is None else self.raw_updates
+
+    def may_change(self, cell: int) -> bool:
+        return cell in self.updates
+
+    def may_replace_head(self, queue: int) -> bool:
+        return queue in self.own_updates and not _keeps_head(self.own_updates[queue], queue)
+
+
+def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
+    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended, or else is empty."""
+    if queue.op is Op.ITE:
+        return all(_keeps_head(side, cell, may_be_empty) for side in queue.args[1:])
+    if queue.op is Op.PUSH:
+        return _keeps_head(queue.args[0], cell, may_be_empty=False)
+    if queue.op is Op.FIFO_EMPTY:
+        return may_be_empty
+    return cell_of(queue) == cell
 
 
 @dataclass(frozen=True)
@@ -199,6 +235,11 @@ class LabelBlock:
         name, message_type = self.message
         message = Argument(name, message_type, message_type.unpack(packed))
         return (*self.arguments[: self.position], message, *self.arguments[self.position :])
+
+
+def block_with(blocks: Sequence[LabelBlock], label: int) -> LabelBlock:
+    """Return the block that contains a label. The blocks are in the order of their labels."""
+    return blocks[bisect_right(blocks, label, key=attrgetter("first")) - 1]
 
 
 @dataclass(frozen=True)
@@ -281,8 +322,10 @@ class Deadlines(NamedTuple):
 
 
 @dataclass
-class TransitionSystem:
-    """The input of every engine: cells, rule instances and predicates, with the encoding of states and labels.
+class LabeledSystem:
+    """The encoding of states and labels, and the predicates: what is needed to read the result of a search.
+
+    Only the system's own machine code can evaluate its expressions. They need not be built from its cells.
 
     ``rules`` are the model's rules, possibly followed by ``HORIZONS``. Rule r has the labels from ``rule_start[r]`` up
     to ``rule_start[r + 1]``. A rule that is never enabled has no instance.
@@ -292,7 +335,7 @@ class TransitionSystem:
     cells: tuple[Cell, ...]
     constants: Mapping[int, Any]
     rules: tuple[Rule, ...]
-    instances: tuple[Instance, ...]
+    instances: tuple[LabeledStep, ...]
     blocks: tuple[LabelBlock, ...]
     rule_start: tuple[int, ...]
     predicates: tuple[Predicate, ...]
@@ -300,23 +343,12 @@ class TransitionSystem:
     """The type of each variable, and the cells of its leaves in order."""
     compile_predicate: Callable[..., Predicate]
     """Compiles another predicate over the same cells and constants, given a name, a function and extra arguments."""
-    start: Predicate | None = None
-    """The model's initial condition, which further restricts the initial values of the variables."""
     horizon: tuple[Limit, ...] = ()
     """The bounds that cut off some step. If there are any, the last rules are ``HORIZONS``."""
     cut_off: tuple[CutOffStep, ...] = ()
-    normalizer: Callable[[], Normalizer] | None = None
-    """Builds the normalizer. None if the model has no unbounded counters."""
-    executions: tuple[RuleExecution, ...] = ()
-    later_predicates: list[Predicate] = field(default_factory=list)
-    """The results of ``compile_predicate`` so far, such as the atoms of temporal formulas."""
     terms: Terms = field(default_factory=Terms)
-    inspected_networks: set[str] = field(default_factory=set)
-    """Those whose messages or stalls a step or any predicate so far counts or looks at."""
     reduction: Reduction | None = None
     ignored: tuple[IgnoredMessages, ...] = ()
-    deadlines: Deadlines | None = None
-    """Only the control copy for a search of zones has them, since its guards ignore the time."""
     gaps: "Gaps | None" = None
     """The numbers that a search saturates after each step."""
     _variable_cells: tuple[int, ...] = field(default=())
@@ -344,11 +376,6 @@ class TransitionSystem:
     @property
     def puts_off_messages(self) -> bool:
         return any(link.idle is not None for link in self.ignored)
-
-    @property
-    def fanout(self) -> int:
-        """The most transitions from one state, and at least 1. With idle messages or gaps, a step may have several."""
-        return max(1, len(self.instances)) * (_VARIANTS if self.puts_off_messages or self.gaps else 1)
 
     def encode(self, state: State) -> CellState:
         """Return the cell values of a model state, including constants."""
@@ -392,16 +419,7 @@ class TransitionSystem:
         return {self.rules[block.rule].name: block.position for block in self.blocks if block.message is not None}
 
     def block_of(self, label: int) -> LabelBlock:
-        """Return the block that contains a label, by bisection: the blocks are in the order of their labels."""
-        low = 0
-        high = len(self.blocks) - 1
-        while low < high:
-            middle = (low + high + 1) // 2
-            if self.blocks[middle].first <= label:
-                low = middle
-            else:
-                high = middle - 1
-        return self.blocks[low]
+        return block_with(self.blocks, label)
 
     def step(self, label: int, cells: Sequence[Any]) -> Step:
         """Return the step that ``label`` denotes in the state ``cells``."""
@@ -412,6 +430,29 @@ class TransitionSystem:
 
         packed = label - block.first if block.queue is None else cells[block.queue][0]
         return Step(name, block.with_message(packed))
+
+
+@dataclass
+class TransitionSystem(LabeledSystem):
+    """The input of every engine. Its steps and predicates are expressions over its cells, which may be analyzed."""
+
+    instances: tuple[Instance, ...]
+    start: Predicate | None = None
+    """The model's initial condition, which further restricts the initial values of the variables."""
+    normalizer: Callable[[], Normalizer] | None = None
+    """Builds the normalizer. None if the model has no unbounded counters."""
+    executions: tuple[RuleExecution, ...] = ()
+    later_predicates: list[Predicate] = field(default_factory=list)
+    """The results of ``compile_predicate`` so far, such as the atoms of temporal formulas."""
+    inspected_networks: set[str] = field(default_factory=set)
+    """Those whose messages or stalls a step or any predicate so far counts or looks at."""
+    deadlines: Deadlines | None = None
+    """Only the control copy for a search of zones has them, since its guards ignore the time."""
+
+    @property
+    def fanout(self) -> int:
+        """The most transitions from one state, and at least 1. With idle messages or gaps, a step may have several."""
+        return max(1, len(self.instances)) * (_VARIANTS if self.puts_off_messages or self.gaps else 1)
 
 
 def count_initial(model: Model) -> int:

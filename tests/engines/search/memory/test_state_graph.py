@@ -98,7 +98,7 @@ def test_no_edge_is_skipped_while_the_log_lasts(monkeypatch: pytest.MonkeyPatch)
 @pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)
 def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> None:
     exploration = explore(Request(model), for_graph=True)  # which owns the code
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     assert search.log is not None
     demand_same_graph(search)
 
@@ -109,7 +109,7 @@ def test_sleep_sets_replace_a_log_that_is_full(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-4)
     skipping = explore(Request(Paxos(n=3)), for_graph=True)
 
-    search = skipping.search.all_in_memory
+    search = skipping.all_in_memory
     assert search.log is None
     assert search.skip_bytes > 0
     assert (search.transitions, search.level_sizes) == (logged.search.transitions, logged.search.level_sizes)

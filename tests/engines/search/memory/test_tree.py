@@ -137,7 +137,7 @@ class Doors(Model):
 def test_states_of_very_many_words(n: int) -> None:
     """More than one leaf for each bit of a mask would have room for, and leaves of more than eight words."""
     exploration = explore(Request(Doors(n=n), memory=1 << 30))
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     assert (search.words, search.status) == (n, SearchStatus.DONE)
     assert (search.states, search.transitions) == (1 + n + comb(n, 2), n + n * (n - 1))
     for number in range(0, search.states, 5000):

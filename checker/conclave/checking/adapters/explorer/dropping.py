@@ -73,7 +73,7 @@ class DroppingCheck:
     def _restart_if_long(self, exploration: Exploration) -> None:
         budget = self._request.budget
         search = exploration.search
-        work = search.all_in_memory.transitions * exploration.native.words
+        work = exploration.all_in_memory.transitions * exploration.native.words
         if exploration.system.gaps is not None:
             work *= _COST_OF_GAPS
         is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
@@ -135,7 +135,7 @@ def find_obsolete(request: Request, system: TransitionSystem, wants_idle: bool) 
 def reduced_system(exploration: Exploration) -> TransitionSystem | None:
     """Return a system that drops them, if it answers the same request with fewer states."""
     request = exploration.request
-    system = exploration.system
+    system = exploration.compiled.system
     if not (links := find_obsolete(request, system, wants_idle=True)):
         return None
 
@@ -175,10 +175,10 @@ def _only_environment_prevents_elections(system: TransitionSystem) -> bool:
 
 
 def _share_with_ignored(exploration: Exploration, system: TransitionSystem) -> float:
-    search = exploration.search.all_in_memory
+    search = exploration.all_in_memory
     found = 0
     for k in range(_SAMPLE):
-        cells = exploration.native.layout.unpack(search.state(k * search.states // _SAMPLE))
+        cells = exploration.native.unpack(search.state(k * search.states // _SAMPLE))
         messages = ((link, message) for link in system.ignored for message in cells[link.cell])
         found += any(satisfies(system, link.idle or link.obsolete, cells, message) for link, message in messages)
     return found / _SAMPLE

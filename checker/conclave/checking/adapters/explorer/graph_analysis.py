@@ -215,7 +215,7 @@ def _explore_unreduced(exploration: Exploration) -> Exploration:
     # The first search still holds its memory, unless that is on other machines.
     in_use = 0 if search.is_remote else search.memory
     request = replace(request, memory=request.memory - in_use)
-    return explore(request, exploration.properties, for_graph=True, system=exploration.system)
+    return explore(request, exploration.properties, for_graph=True, system=exploration.compiled.system)
 
 
 def _stop_reason(exploration: Exploration) -> Stop:

@@ -147,7 +147,7 @@ class EndlessRuns:
     def _are_choices_fixed(self) -> bool:
         """Return whether the outcomes of each choice are enabled together, and stay one choice under symmetry."""
         runs = self._runs
-        system = runs.exploration.system
+        system = runs.exploration.compiled.system
         choices = [choice_of(system, system.block_of(instance.label)) for instance in system.instances]
         random = [k for k, instance in enumerate(system.instances) if chooses_at_random(system.rules[instance.rule])]
         if len({(choices[k], system.instances[k].guard) for k in random}) > len({choices[k] for k in random}):
@@ -157,7 +157,7 @@ class EndlessRuns:
 
 def has_symmetric_fairness(runs: RunGraph) -> bool:
     """Return whether renaming nodes keeps a run fair. A symmetry of the steps may tear a group of ``per=`` apart."""
-    system = runs.exploration.system
+    system = runs.exploration.compiled.system
     groups: dict[int, Hashable] = {}
     for k, instance in enumerate(system.instances):
         rule = system.rules[instance.rule]

@@ -26,7 +26,7 @@ def runs_from(exploration: Exploration, halts: Int64Array, rules: Collection[int
     if halts.size > _MAX_HALTS:
         raise NeedsFullGraph
 
-    system = exploration.system
+    system = exploration.compiled.system
     ended = {k for k, rule in enumerate(system.rules) if rule.kind is RuleKind.FAULT and k not in rules}
     instances = tuple(instance for instance in system.instances if instance.rule not in ended)
     steady = explore(
@@ -34,7 +34,7 @@ def runs_from(exploration: Exploration, halts: Int64Array, rules: Collection[int
         exploration.properties,
         for_graph=True,
         system=replace(system, instances=instances, reduction=None),
-        initial=[exploration.native.layout.unpack(exploration.search.state(halt)) for halt in halts.tolist()],
+        initial=[exploration.native.unpack(exploration.search.state(halt)) for halt in halts.tolist()],
     )
     if not steady.is_complete:
         raise NeedsFullGraph

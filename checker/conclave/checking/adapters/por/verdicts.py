@@ -147,7 +147,7 @@ class ReducedCheck:
         from conclave.engines.search.memory.state_graph import build_graph, evaluate
 
         request = exploration.request
-        search = exploration.search.all_in_memory
+        search = exploration.all_in_memory
         reduction = exploration.system.reduction
         if reduction is None or not reduction.stubborn:
             return False
@@ -224,7 +224,7 @@ class ReducedCheck:
         from conclave.engines.search.shrinking import replay_labels, shrink
 
         search = exploration.search
-        native = exploration.native
+        native = exploration.compiled
         builder = self._builder(exploration)
         if k is None:
             prop = NO_MODEL_ERROR
@@ -288,7 +288,7 @@ class ReducedCheck:
 
         if is_audited:  # the proof also rests on compiled steps in states that the search skips
             proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
-            RandomRunAudit(exploration.system, self._states).confirm(proved, exploration.seconds)
+            RandomRunAudit(exploration.compiled.system, self._states).confirm(proved, exploration.seconds)
 
         figures = replace(search_statistics(exploration), states=search.representatives or search.states)
         return Run(
@@ -297,7 +297,7 @@ class ReducedCheck:
             parameters=shown_parameters(exploration.model),
             verdicts=tuple(map(self._report, verdicts)),
             figures=figures,
-            notes=tuple(_reset_notes(exploration.system)),
+            notes=tuple(_reset_notes(exploration.compiled.system)),
             interrupted=exploration.interrupted,
             left_out={**left_out, **request.selection.left_out},
         )

@@ -30,9 +30,9 @@ from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.steps import Argument
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
-from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
+from conclave.semantics.transitions.expr import Expr, Op, Sort, Terms, cells_in, postorder
 from conclave.semantics.transitions.substitution import substitute
-from conclave.semantics.transitions.system import LabelBlock, TransitionSystem
+from conclave.semantics.transitions.system import LabelBlock, LabeledStep, LabeledSystem
 
 MAX_SPARSE_LABELS = 1 << 22
 """A system with more labels is renumbered densely."""
@@ -59,7 +59,7 @@ class Labels:
 
     def __init__(
         self,
-        system: TransitionSystem,
+        system: LabeledSystem,
         used: NDArray[np.uint32],
         messages: NDArray[np.uint32] | None = None,
         beyond: Sequence[CutStep] = (),
@@ -220,7 +220,7 @@ class Labels:
         return block.with_message(label - block.first)
 
 
-def choice_of(system: TransitionSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:
+def choice_of(system: LabeledSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:
     """Return the rule, and the arguments that are not chosen at random."""
     random_names = {parameter.name for parameter in system.rules[block.rule].parameters if parameter.is_random}
     return block.rule, tuple(argument for argument in block.arguments if argument.name not in random_names)
@@ -269,13 +269,13 @@ def is_tick(rule: Rule) -> bool:
     return rule.timing is Pace.TICK and rule.kind is not RuleKind.FAULT
 
 
-def not_due_code(system: TransitionSystem) -> int:
+def not_due_code(system: LabeledSystem) -> int:
     """Return the mark of ``early_receipts``: a code that no message has, or the last that fits a weight's 32 bits."""
     bits = max((links.carries.bits for links in system.model.networks.values()), default=0)
     return min(1 << bits, 2**32 - 1)
 
 
-def early_receipts(system: TransitionSystem) -> dict[int, Expr]:
+def early_receipts(system: LabeledSystem) -> dict[int, Expr]:
     """Return, by instance, the condition that its fairness group has only messages that are not due yet.
 
     A link whose head waits for its only handler is left out, since that message becomes due in the end.
@@ -303,36 +303,36 @@ def early_receipts(system: TransitionSystem) -> dict[int, Expr]:
     return conditions
 
 
-def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
+def queues_with_unstable_head(system: LabeledSystem) -> frozenset[int]:
     """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by its only handler.
 
     Fairness must distinguish the messages on these links. Normalizing its counters does not replace a message.
     """
-    model = system.model
     links = {block.queue for block in system.blocks if block.queue is not None}
     own = {k for k, rule in enumerate(system.rules) if rule.action is RuleAction.METHOD and not rule.at_head}
-    methods = (step for step in system.instances if step.rule in own)
-    assigned = {system.cells[cell].variable for step in methods for cell in step.updates}
+    methods = [step for step in system.instances if step.rule in own]
+    finite_losses = {name for name in system.model.networks if _has_finite_losses(system, name, methods)}
     unstable: set[int] = set()
     for instance in system.instances:
         rule = system.rules[instance.rule]
         delivered_queue = system.block_of(instance.label).queue if rule.kind is RuleKind.RECEIVE else None
-        if rule.action is RuleAction.LOSE:
-            assert rule.network is not None
-            if model.networks[rule.network].losses != UNLIMITED and f"{rule.network}_losses_left" not in assigned:
-                continue  # finitely many losses replace the head only finitely often
+        if rule.action is RuleAction.LOSE and rule.network in finite_losses:
+            continue  # finitely many losses replace the head only finitely often
         if rule.action is RuleAction.DUPLICATE or rule.at_head:
             continue  # the head stays, or its copy equals it
 
-        unstable.update(
-            cell
-            for cell, update in instance.own_updates.items()
-            if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
-        )
+        unstable.update(filter(instance.may_replace_head, links - {delivered_queue}))
     return frozenset({*unstable, *_contested_queues(system, links - unstable)})
 
 
-def _contested_queues(system: TransitionSystem, queues: Collection[int]) -> Iterator[int]:
+def _has_finite_losses(system: LabeledSystem, network: str, methods: Sequence[LabeledStep]) -> bool:
+    """Return whether a network has a limit on its losses, and none of these steps changes what is left of it."""
+    budget = [cell.number for cell in system.cells if cell.variable == f"{network}_losses_left"]
+    is_assigned = any(step.may_change(cell) for cell in budget for step in methods)
+    return system.model.networks[network].losses != UNLIMITED and not is_assigned
+
+
+def _contested_queues(system: LabeledSystem, queues: Collection[int]) -> Iterator[int]:
     """Yield the queues whose head may enable two deliveries. One can then take each message away from the other."""
     steps = [(system.block_of(instance.label), instance.guard) for instance in system.instances]
     steps += [(step.block, step.condition) for step in system.cut_off]
@@ -358,14 +358,3 @@ def _fits_no_message(terms: Terms, condition: Expr, queue: int) -> bool:
             if all(substitute(terms, on_message, {}, {field: value}) is terms.false for value in values):
                 return True
     return on_message is terms.false
-
-
-def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
-    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended, or else is empty."""
-    if queue.op is Op.ITE:
-        return all(_keeps_head(side, cell, may_be_empty) for side in queue.args[1:])
-    if queue.op is Op.PUSH:
-        return _keeps_head(queue.args[0], cell, may_be_empty=False)
-    if queue.op is Op.FIFO_EMPTY:
-        return may_be_empty
-    return cell_of(queue) == cell

@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array
 from conclave.semantics.transitions.expr import Expr, Terms
-from conclave.semantics.transitions.system import LabelBlock, Predicate, TransitionSystem
+from conclave.semantics.transitions.system import LabelBlock, LabeledSystem, Predicate
 
 Evaluator = Callable[[Sequence[Predicate]], Iterator[BoolArray]]
 """Yields the value of each predicate in all states."""
@@ -32,7 +32,7 @@ class CutTransitions:
 
 
 def find_cut_transitions(
-    system: TransitionSystem, evaluate: Evaluator, heads: Mapping[int | None, Expr]
+    system: LabeledSystem, evaluate: Evaluator, heads: Mapping[int | None, Expr]
 ) -> CutTransitions:
     """Find all transitions that a bound cuts off. ``heads`` has the head of each FIFO link on which it matters."""
     states = [np.empty(0, np.int64)]

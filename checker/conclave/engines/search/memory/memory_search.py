@@ -12,9 +12,11 @@ from __future__ import annotations
 
 import ctypes
 import time
+from abc import abstractmethod
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -85,7 +87,26 @@ _STATUS_BY_REASON = {
 }
 
 
-class MemorySearch(Search):
+class RandomAccessSearch(Search):
+    """A search that keeps all its states or representatives in the memory of this process."""
+
+    @property
+    @abstractmethod
+    def all_in_memory(self) -> MemorySearch:
+        """The search that holds them."""
+
+    @property
+    @abstractmethod
+    def unreduced(self) -> MemorySearch | None:
+        """A search of the first levels without symmetry reduction, if there is one."""
+
+    @property
+    def level_sizes(self) -> list[int]:
+        starts = self.all_in_memory.numbering().starts.sum(axis=1).tolist()
+        return [end - start for start, end in pairwise(starts[: self.depth + 2])]
+
+
+class MemorySearch(RandomAccessSearch):
     """Breadth-first search with the visited set in memory. No result depends on the number of threads.
 
     States are numbered level by level. Numbers in the newest level may change until it is complete.

@@ -11,8 +11,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.search.memory.memory_search import SHARDS, MemorySearch
-from conclave.engines.search.search import NoConcreteRun, Search, SearchStatus
+from conclave.engines.search.memory.memory_search import SHARDS, MemorySearch, RandomAccessSearch
+from conclave.engines.search.search import NoConcreteRun, SearchStatus
 from conclave.engines.search.symmetry.native_symmetry import NativeSymmetry
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.semantics.native.successors import Words, successors
@@ -29,7 +29,7 @@ _TERMINAL = 2
 _BY_RULE = 3
 
 
-class QuotientSearch(Search):
+class QuotientSearch(RandomAccessSearch):
     """Presents ``quotient``, the search of representatives, as a search of all states.
 
     ``fresh`` counts representatives, since it depends on the search order anyway. So do all figures of a search that

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
-from conclave.engines.search.memory.memory_search import MemorySearch, start_search
+from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch, start_search
 from conclave.language.data.domains import Domain
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.forecast import rough_growth
@@ -23,7 +23,7 @@ from conclave.semantics.transitions.expr import subterms
 
 if TYPE_CHECKING:
     from conclave.engines.search.memory.search_problem import SearchProblem
-    from conclave.engines.search.search import Search, SearchStatus
+    from conclave.engines.search.search import SearchStatus
     from conclave.engines.search.symmetry.quotient_search import QuotientSearch
     from conclave.language.model import Model
     from conclave.semantics.native.compiled import NativeSystem
@@ -60,7 +60,7 @@ class SymmetryReduction:
         request: Request,
         native: NativeSystem,
         problem: SearchProblem,
-        new_search: Callable[[], Search],
+        new_search: Callable[[], MemorySearch],
         decided_after: int | None = None,
         for_graph: bool = False,
     ) -> None:
@@ -83,7 +83,7 @@ class SymmetryReduction:
 
         self._new_search = new_search
         self._reduced: QuotientSearch | None = None
-        self.current: Search = new_search()
+        self.current: RandomAccessSearch = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
         if self._should_detect and self._is_long():
