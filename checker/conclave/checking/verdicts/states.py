@@ -217,7 +217,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
-    search = exploration.search
+    counts = exploration.search.counts
     system = exploration.system
     instances = {instance.rule for instance in system.instances}
     stats = []
@@ -225,7 +225,7 @@ def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
         is_fault = rule.kind is RuleKind.FAULT
         if rule in HORIZONS or (r not in instances and belongs_to_environment(rule)):
             continue  # a horizon marker, or a fault that this configuration disables
-        enabled, taken, fresh = (int(table[r]) for table in (search.enabled, search.taken, search.fresh))
+        enabled, taken, fresh = (int(table[r]) for table in (counts.enabled, counts.taken, counts.fresh))
         if system.ignored and not enabled and (rule.network is not None or belongs_to_environment(rule)):
             continue  # an ignored message may enable it
         stats.append(RuleStatistics(rule.name, enabled, taken, fresh, position=rule.position, is_fault=is_fault))

@@ -5,8 +5,9 @@ from collections.abc import Iterable, Iterator, Sequence
 import numpy as np
 
 from conclave.engines.search.disk.files import RowFile, Words, rows_per_block
-from conclave.engines.search.disk.level_start import Counts, LevelStart, RecordedState
+from conclave.engines.search.disk.level_start import LevelStart, RecordedState
 from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.engines.search.search import Counts
 
 
 def level_blocks(search: MemorySearch, level: int) -> Iterator[Words]:

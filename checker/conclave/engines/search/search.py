@@ -10,6 +10,7 @@ change between two time slices. A ``PersistentSearch`` is a driver that holds fi
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING, Protocol
 
@@ -40,6 +41,18 @@ class SearchStatus(Enum):
     OUT_OF_DISK = "out of disk"
     DECIDED = "decided"
     WAITING = "waiting for other parts"
+
+
+@dataclass
+class Counts:
+    """Search statistics. The arrays have one entry per rule, and a last one for the initial states."""
+
+    transitions: int
+    terminal: int
+    quiescent: int
+    taken: NDArray[np.int64]
+    enabled: NDArray[np.int64]
+    fresh: NDArray[np.int64]
 
 
 class Search(ABC):
@@ -124,13 +137,18 @@ class Search(ABC):
 
     @property
     @abstractmethod
-    def terminal_states(self) -> int:
-        """Number of expanded states without an enabled step."""
+    def counts(self) -> Counts:
+        """The statistics so far."""
 
     @property
-    @abstractmethod
+    def terminal_states(self) -> int:
+        """Number of expanded states without an enabled step."""
+        return self.counts.terminal
+
+    @property
     def quiescent_states(self) -> int:
         """Number of expanded states in which only faults are enabled, including terminal states."""
+        return self.counts.quiescent
 
     @property
     @abstractmethod
@@ -143,19 +161,19 @@ class Search(ABC):
         """Bytes in use for states, tables and buffers."""
 
     @property
-    @abstractmethod
     def taken(self) -> NDArray[np.int64]:
         """By rule, the number of its transitions."""
+        return self.counts.taken[:-1]
 
     @property
-    @abstractmethod
     def enabled(self) -> NDArray[np.int64]:
         """By rule, the number of expanded states in which it is enabled."""
+        return self.counts.enabled[:-1]
 
     @property
-    @abstractmethod
     def fresh(self) -> NDArray[np.int64]:
         """By rule, the number of states that it reached first. This depends on the search order."""
+        return self.counts.fresh[:-1]
 
     # Violations and paths.
 

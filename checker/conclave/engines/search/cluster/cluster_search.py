@@ -12,10 +12,10 @@ from numpy.typing import NDArray
 
 from conclave.engines.search.cluster.partition import PartitionReport
 from conclave.engines.search.disk.files import RowFile, Words
-from conclave.engines.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
+from conclave.engines.search.disk.level_start import ExternalSearch, LevelStart, RecordedState
 from conclave.engines.search.memory.memory_search import SHARDS
 from conclave.engines.search.memory.search_problem import SearchProblem
-from conclave.engines.search.search import SearchStatus
+from conclave.engines.search.search import Counts, SearchStatus
 
 _RESTORE_BLOCK_BYTES = 32 << 20
 
@@ -123,6 +123,10 @@ class ClusterSearch(ExternalSearch):
         return sum(report.unexpanded + report.next_level_size for report in self._reports)
 
     @property
+    def counts(self) -> Counts:
+        return self._totals
+
+    @property
     def memory(self) -> int:
         """Bytes in use on all machines."""
         return sum(report.memory for report in self._reports)
@@ -149,9 +153,6 @@ class ClusterSearch(ExternalSearch):
         return _combine([self._resumed_from, *self.workers.call_all("level_start")])
 
     # Internals
-
-    def _counts(self) -> Counts:
-        return self._totals
 
     def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
         return next(filter(None, self.workers.call_all("parent", child, level)), None)

@@ -7,7 +7,6 @@ import numpy as np
 
 from conclave.engines.search.disk.files import Words
 from conclave.engines.search.disk.level_start import (
-    Counts,
     LevelStart,
     RecordedState,
     level_start_of,
@@ -145,14 +144,12 @@ class Partition(MemorySearch):
         return np.split(rows, ends[: self._partitions - 1])
 
     def report(self) -> PartitionReport:
-        by_rule = np.sum([(shard.taken, shard.enabled, shard.fresh) for shard in self.shards], axis=0)
-        counts = Counts(self.transitions, self.terminal_states, self.quiescent_states, *by_rule)
         error = self.error_state
         bounds = self.numbering().starts[self.depth : self.depth + 2]
 
         return PartitionReport(
             status=self.status,
-            progress=LevelStart(self.depth, counts, violations_of(self)),
+            progress=LevelStart(self.depth, self.counts, violations_of(self)),
             states=self.states,
             level_size=int((bounds[1] - bounds[0]).sum()),
             unexpanded=sum(shard.fields.level_end - shard.fields.expanded for shard in self.shards),

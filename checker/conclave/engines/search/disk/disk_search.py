@@ -20,13 +20,13 @@ import numpy as np
 from conclave.base.thresholds import threshold
 from conclave.engines.search.disk.files import FileStore, RowFile, Words, rows_per_block
 from conclave.engines.search.disk.kernels_disk import BATCH, DiskControl
-from conclave.engines.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
+from conclave.engines.search.disk.level_start import ExternalSearch, LevelStart, RecordedState
 from conclave.engines.search.disk.sorted_files import Candidates, VisitedFile, merge_files
 from conclave.engines.search.memory.checks import FirstViolations, PropertyChecks
 from conclave.engines.search.memory.memory_search import SLEEP_SETS_AFTER
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import Footprint, LabelKinds
-from conclave.engines.search.search import SearchStatus
+from conclave.engines.search.search import Counts, SearchStatus
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.native.kernels.structs import LANES
 
@@ -156,7 +156,7 @@ class DiskSearch(ExternalSearch):
             "masks": self._masks.path.name if self._masks is not None else "",
             "commuting": self._kinds.as_dict(),
             "position": self._position,
-            "progress": LevelStart(self.depth, self._counts(), violations).as_dict(),
+            "progress": LevelStart(self.depth, self.counts, violations).as_dict(),
         }
 
     def close(self) -> None:
@@ -213,6 +213,11 @@ class DiskSearch(ExternalSearch):
         return self._levels[-1].rows - self._position if self._levels else 0
 
     @property
+    def counts(self) -> Counts:
+        fields = self._fields
+        return Counts(fields.transitions, fields.terminal, fields.quiescent, self._taken, self._enabled, self._fresh)
+
+    @property
     def memory(self) -> int:
         return self._buffer_bytes + self._candidates.memory
 
@@ -221,10 +226,6 @@ class DiskSearch(ExternalSearch):
         return self._store.size
 
     # Internals
-
-    def _counts(self) -> Counts:
-        fields = self._fields
-        return Counts(fields.transitions, fields.terminal, fields.quiescent, self._taken, self._enabled, self._fresh)
 
     def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
         label = np.zeros(1, np.int64)

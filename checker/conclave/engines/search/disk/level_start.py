@@ -12,7 +12,7 @@ from numpy.typing import NDArray
 from conclave.engines.search.disk.files import Words
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.memory.search_problem import SearchProblem
-from conclave.engines.search.search import Search, SearchStatus
+from conclave.engines.search.search import Counts, Search, SearchStatus
 
 
 @dataclass(frozen=True)
@@ -21,18 +21,6 @@ class RecordedState:
 
     level: int
     words: tuple[int, ...]
-
-
-@dataclass
-class Counts:
-    """Search statistics. The arrays have one entry per rule, and a last one for the initial states."""
-
-    transitions: int
-    terminal: int
-    quiescent: int
-    taken: NDArray[np.int64]
-    enabled: NDArray[np.int64]
-    fresh: NDArray[np.int64]
 
 
 @dataclass
@@ -101,10 +89,6 @@ class ExternalSearch(Search):
         self._error = -1
 
     @abstractmethod
-    def _counts(self) -> Counts:
-        """Return the statistics so far."""
-
-    @abstractmethod
     def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
         """Return a predecessor of ``child`` in ``level``, and the label of the step."""
 
@@ -114,27 +98,7 @@ class ExternalSearch(Search):
 
     @property
     def transitions(self) -> int:
-        return self._counts().transitions
-
-    @property
-    def terminal_states(self) -> int:
-        return self._counts().terminal
-
-    @property
-    def quiescent_states(self) -> int:
-        return self._counts().quiescent
-
-    @property
-    def taken(self) -> NDArray[np.int64]:
-        return self._counts().taken[:-1]
-
-    @property
-    def enabled(self) -> NDArray[np.int64]:
-        return self._counts().enabled[:-1]
-
-    @property
-    def fresh(self) -> NDArray[np.int64]:
-        return self._counts().fresh[:-1]
+        return self.counts.transitions
 
     @property
     def first_violation(self) -> list[int]:

@@ -42,7 +42,7 @@ from conclave.engines.search.memory.sleep_sets import LabelKinds
 from conclave.engines.search.memory.thread_pool import ThreadPool
 from conclave.engines.search.memory.tree import CompressionTree
 from conclave.engines.search.memory.tree_shape import MAX_TUNED_NODES, PLANNED_GROWTH, default_shape
-from conclave.engines.search.search import Search, SearchStatus
+from conclave.engines.search.search import Counts, Search, SearchStatus
 from conclave.semantics.native.kernels import structs
 from conclave.semantics.requests.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 
@@ -241,28 +241,15 @@ class MemorySearch(RandomAccessSearch):
         return self.control.depth
 
     @property
-    def terminal_states(self) -> int:
-        return sum(shard.fields.terminal for shard in self.shards)
-
-    @property
-    def quiescent_states(self) -> int:
-        return sum(shard.fields.quiescent for shard in self.shards)
-
-    @property
     def frontier(self) -> int:
         return self.states - sum(shard.fields.expanded for shard in self.shards)
 
     @property
-    def taken(self) -> NDArray[np.int64]:
-        return np.array(np.sum([shard.taken for shard in self.shards], axis=0)[:-1], np.int64)
-
-    @property
-    def enabled(self) -> NDArray[np.int64]:
-        return np.array(np.sum([shard.enabled for shard in self.shards], axis=0)[:-1], np.int64)
-
-    @property
-    def fresh(self) -> NDArray[np.int64]:
-        return np.array(np.sum([shard.fresh for shard in self.shards], axis=0)[:-1], np.int64)
+    def counts(self) -> Counts:
+        terminal = sum(shard.fields.terminal for shard in self.shards)
+        quiescent = sum(shard.fields.quiescent for shard in self.shards)
+        by_rule = np.sum([(shard.taken, shard.enabled, shard.fresh) for shard in self.shards], axis=0)
+        return Counts(self.transitions, terminal, quiescent, *by_rule)
 
     @property
     def memory(self) -> int:

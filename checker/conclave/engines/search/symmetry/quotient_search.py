@@ -12,7 +12,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.search.memory.memory_search import SHARDS, MemorySearch, RandomAccessSearch
-from conclave.engines.search.search import NoConcreteRun, SearchStatus
+from conclave.engines.search.search import Counts, NoConcreteRun, SearchStatus
 from conclave.engines.search.symmetry.native_symmetry import NativeSymmetry
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.semantics.native.successors import Words, successors
@@ -146,29 +146,14 @@ class QuotientSearch(RandomAccessSearch):
         return self.quotient.depth
 
     @property
-    def quiescent_states(self) -> int:
-        return int(self._statistics[:, _QUIESCENT].sum()) if self._weighs else self.quotient.quiescent_states
-
-    @property
-    def terminal_states(self) -> int:
-        return int(self._statistics[:, _TERMINAL].sum()) if self._weighs else self.quotient.terminal_states
-
-    @property
-    def taken(self) -> NDArray[np.int64]:
-        return self._by_rule(0) if self._weighs else self.quotient.taken
-
-    @property
-    def enabled(self) -> NDArray[np.int64]:
-        return self._by_rule(1) if self._weighs else self.quotient.enabled
-
-    @property
-    def fresh(self) -> NDArray[np.int64]:
-        return self.quotient.fresh
-
-    def _by_rule(self, table: int) -> NDArray[np.int64]:
-        start = _BY_RULE + table * self._rules
-        counts: NDArray[np.int64] = self._statistics[:, start:].sum(axis=0)[: self._rules]
-        return counts
+    def counts(self) -> Counts:
+        counts = self.quotient.counts
+        if not self._weighs:
+            return counts
+        totals = self._statistics.sum(axis=0)
+        by_rule = totals[_BY_RULE : _BY_RULE + 2 * self._rules].reshape(2, -1)
+        taken, enabled = np.pad(by_rule, ((0, 0), (0, 1)))  # no step leads to an initial state
+        return Counts(int(taken.sum()), int(totals[_TERMINAL]), int(totals[_QUIESCENT]), taken, enabled, counts.fresh)
 
     # Paths. A state is identified by the number of its representative.
 
