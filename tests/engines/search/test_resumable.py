@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from conclave.engines.search.disk.checkpoint import Checkpoint
 from conclave.engines.search.disk.disk_search import DiskSearch
-from conclave.engines.search.memory.memory_search import MemorySearch, start_search
+from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.resumable import ResumableSearch
 from conclave.engines.search.search import SearchStatus
@@ -60,7 +60,7 @@ def leads_to_leader(search: MemorySearch | DiskSearch) -> int:
 
 @cache
 def reference() -> MemorySearch:
-    search = start_search(ten(), 1 << 28)
+    search = MemorySearch(ten(), 1 << 28)
     while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search

@@ -181,7 +181,7 @@ def first_levels(native: NativeSystem) -> list[list[CellState]]:
     situations = np.zeros(len(system.rules), np.uint8)
     code = native.step, native.check, native.words, native.fanout
     problem = SearchProblem(*code, native.initial, rule_start, situations, 0, 0, 0)
-    search = memory_search.start_search(
+    search = memory_search.MemorySearch(
         problem, 1 << 28, threads=1, footprints=lambda: footprints_of(system, may_be_raw=True)
     )
     while search.transitions < 5000 and search.advance(0.001) is SearchStatus.RUNNING:

@@ -150,12 +150,12 @@ class Exploration:
     @cached_property
     def sample_search(self) -> MemorySearch | None:
         """A search to draw states from: this one, or its first levels again if it is on disk or on a cluster."""
-        from conclave.engines.search.memory.memory_search import start_search
+        from conclave.engines.search.memory.memory_search import MemorySearch
 
         with suppress(MemoryError):
             if self.has_random_access:
                 return self.all_in_memory
-            search = start_search(self.problem, _SAMPLE_BYTES, threads=1)
+            search = MemorySearch(self.problem, _SAMPLE_BYTES, threads=1)
             while search.transitions < _SAMPLE_TRANSITIONS and search.advance(_FIRST_SLICE) is SearchStatus.RUNNING:
                 pass
             return search
@@ -259,7 +259,7 @@ def explore(
 
     # LLVM may still be compiling in another thread, so these imports overlap with it.
     from conclave.engines.search.background_compile import BackgroundCompile
-    from conclave.engines.search.memory.memory_search import start_search
+    from conclave.engines.search.memory.memory_search import MemorySearch
     from conclave.engines.search.memory.sleep_sets import concurrency_of, footprints_of
     from conclave.engines.search.symmetry.symmetry_reduction import SymmetryReduction
 
@@ -285,7 +285,7 @@ def explore(
         driver = persistent = persistence.begin(request, properties, compiled, problem, footprints, decided_after)
     else:
         new_search = partial(
-            start_search, problem, request.memory, request.threads, footprints, decided_after, for_graph
+            MemorySearch, problem, request.memory, decided_after, request.threads, footprints, for_graph
         )
         if may_reduce and compiled:
             driver = SymmetryReduction(request, compiled, problem, new_search, decided_after, for_graph)

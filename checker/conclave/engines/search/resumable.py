@@ -22,7 +22,7 @@ from conclave.engines.search.disk.disk_search import DiskSearch
 from conclave.engines.search.disk.files import FileStore, RowFile
 from conclave.engines.search.disk.level_start import LevelStart, level_start_of
 from conclave.engines.search.handover import complete_levels, level_blocks, restore_levels
-from conclave.engines.search.memory.memory_search import MemorySearch, start_search
+from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import Footprint
 from conclave.engines.search.search import Search, SearchStatus
@@ -139,7 +139,7 @@ class ResumableSearch:
 
     def _memory_search(self) -> MemorySearch:
         memory = self._memory - _reserved_bytes(self._memory)
-        return start_search(self._problem, memory, self._threads, self._footprints, self._decided_after)
+        return MemorySearch(self._problem, memory, self._decided_after, self._threads, self._footprints)
 
     def _disk_search(self, memory: int) -> DiskSearch:
         return DiskSearch(self._problem, memory, self._store, self._footprints, self._decided_after is not None)

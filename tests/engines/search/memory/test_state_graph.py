@@ -48,8 +48,7 @@ def test_random_tables(table: dict[str, Any]) -> None:
 
 
 def noting(machine: Any, memory: int = MEMORY, **options: Any) -> MemorySearch:
-    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), memory, **options)
-    search.log_transitions()
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), memory, for_graph=True, **options)
     while search.advance(0.2) is SearchStatus.RUNNING:
         pass
     return search

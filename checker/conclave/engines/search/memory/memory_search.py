@@ -116,13 +116,14 @@ class MemorySearch(RandomAccessSearch):
     threads: maximum number of threads; by default one per core, and at most ``SHARDS``.
     footprints: returns the footprints for sleep sets. It is called only if the search grows large, and affects no
         result.
+    for_graph: log the transitions, until the log is full or memory runs low.
 
     Raises ``MemoryError`` if the initial states do not fit.
     """
 
     is_out_of_numbers = False
     log: EdgeLog | None = None
-    """The transitions so far, if ``log_transitions`` was called."""
+    """The transitions so far, if they are logged."""
 
     def __init__(
         self,
@@ -131,6 +132,7 @@ class MemorySearch(RandomAccessSearch):
         decided_after: int | None = None,
         threads: int | None = None,
         footprints: Callable[[], Sequence[Footprint]] | None = None,
+        for_graph: bool = False,
     ) -> None:
         from conclave.semantics.native.kernels.load_kernels import load_kernels
 
@@ -167,14 +169,11 @@ class MemorySearch(RandomAccessSearch):
         self.control.decided_after = decided_after or 0
         self._seed(np.ascontiguousarray(problem.initial, np.uint64).reshape(-1, words))
 
-    # Progress
-
-    def log_transitions(self) -> None:
-        """Log transitions until the log is full or memory runs low. Call this before ``advance``."""
-        assert self.transitions == 0
-        if free_address_space() is None:  # otherwise address space is scarce
+        if for_graph and free_address_space() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
                 self.log = EdgeLog(self.shards, self.limit)
+
+    # Progress
 
     def drop_log(self) -> None:
         """Discard the transition log and stop logging."""
@@ -548,18 +547,3 @@ class MemorySearch(RandomAccessSearch):
         if reason == structs.NEEDS_CAPACITY:
             self._maintenance = ensure_capacity(self)
         self._status = _STATUS_BY_REASON.get(reason, self._status)
-
-
-def start_search(
-    problem: SearchProblem,
-    memory: int,
-    threads: int | None = None,
-    footprints: Callable[[], Sequence[Footprint]] | None = None,
-    decided_after: int | None = None,
-    for_graph: bool = False,
-) -> MemorySearch:
-    """Start an in-memory search, which logs its transitions if ``for_graph``. Raises ``MemoryError``."""
-    search = MemorySearch(problem, memory, decided_after, threads, footprints)
-    if for_graph:
-        search.log_transitions()
-    return search

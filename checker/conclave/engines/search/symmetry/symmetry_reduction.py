@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
-from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch, start_search
+from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch
 from conclave.language.data.domains import Domain
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.forecast import rough_growth
@@ -195,7 +195,7 @@ class SymmetryReduction:
             initial=np.unique(symmetry.canonicalize(self._problem.initial)[0], axis=0),
         )
 
-        search = start_search(problem, request.memory, request.threads, None, self._decided_after, self._for_graph)
+        search = MemorySearch(problem, request.memory, self._decided_after, request.threads, for_graph=self._for_graph)
         return QuotientSearch(symmetry, prover, search, self._problem.initial, self._search_to_keep())
 
     def _search_to_keep(self) -> MemorySearch | None:
