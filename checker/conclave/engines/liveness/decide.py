@@ -46,8 +46,10 @@ from conclave.language.formulas.formula import (
     Not,
     StepAtom,
     as_formula,
+    atoms_of,
     is_ctl,
     is_propositional,
+    steps_of,
 )
 
 MIN_TRANSITIONS_TO_SAMPLE = 5_000
@@ -89,8 +91,8 @@ def check(
     rewrite: applied to the formula, and to its antecedents, before they are decided.
     core: see ``TemporalChecker``.
 
-    Raise ``UsageError`` for unknown names, arrays of the wrong length, and formulas that are too large or mix LTL with
-    CTL. Raise ``MemoryError`` if the product does not fit.
+    Raise ``UsageError`` for formulas that are too large or mix LTL with CTL, and ``MemoryError`` if the product does
+    not fit.
     """
     fairness = fairness or FairnessGroups.none(graph.label_count)
     checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory, core)
@@ -98,8 +100,10 @@ def check(
     original = as_formula(formula)
     uses_ctl = is_ctl(original)
     rewritten = rewrite(original)
-    checker.valuation.validate(graph, rewritten)
-    checker.fairness.validate(graph)
+    # Kernels check no bounds.
+    assert fairness.group_of_label.size >= graph.label_count
+    assert all(checker.valuation.atoms[name].size == graph.states for name in atoms_of(rewritten))
+    assert all(checker.valuation.steps[name].size >= graph.label_count for name in steps_of(rewritten))
 
     if uses_ctl:
         result = TemporalResult(False, path=checker.ctl.counterexample(rewritten))

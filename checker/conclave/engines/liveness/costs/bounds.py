@@ -9,8 +9,6 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike
 
-from conclave.base.errors import UsageError
-from conclave.base.numerals import plural
 from conclave.engines.liveness.costs.kernels_bounds import (
     compute_scc_costs,
     find_heavy_edge,
@@ -70,20 +68,16 @@ def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairn
     goal: a bool for each state.
     edge_weights: a non-negative integer for each transition.
     fairness: decides ``most.fair``, which says whether a fair run avoids the goal at infinite cost.
-
-    Raise ``UsageError`` if a weight is negative or an array does not match the graph.
     """
-    weights = _validate_weights(graph, edge_weights)
+    weights = _as_weights(graph, edge_weights)
     goals = np.ascontiguousarray(goal, np.bool_)
-    if goals.size != graph.states:
-        raise UsageError(f"the goal has {plural(goals.size, 'value')} for {plural(graph.states, 'state')}")
-    fairness.validate(graph)
+    assert goals.size == graph.states and fairness.group_of_label.size >= graph.label_count
     return _CostAnalysis(graph, goals, weights, fairness).bounds()
 
 
 def maximum_cost(graph: Graph, goal: BoolArray, edge_weights: ArrayLike) -> Extremum:
     """Return the ``most`` of ``cost_bounds`` alone, without regard to fairness."""
-    weights = _validate_weights(graph, edge_weights)
+    weights = _as_weights(graph, edge_weights)
     analysis = _CostAnalysis(graph, goal, weights, FairnessGroups.none(graph.label_count))
     max_to_goal, _, max_any, _, _ = analysis.scc_costs()
     most = analysis.maximum(max_any, ends=False, anywhere=True)
@@ -121,8 +115,8 @@ def longest_stretch(
 
 
 def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:
-    """Find a cheapest run to a goal state, breaking ties by length. Raise ``UsageError`` for invalid weights."""
-    weights = _validate_weights(graph, edge_weights)
+    """Find a cheapest run to a goal state, breaking ties by length."""
+    weights = _as_weights(graph, edge_weights)
     # Each step adds 1, and weights are scaled so that the length of a simple path only breaks ties.
     unit = graph.states + 1
     cheapest, _ = _minimum_costs(graph, np.ascontiguousarray(goal, np.bool_), weights, unit=unit, step=1)
@@ -131,16 +125,10 @@ def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extr
     return Extremum(cheapest.value // unit, cheapest.path)
 
 
-def _validate_weights(graph: Graph, edges: ArrayLike) -> UInt32Array:
+def _as_weights(graph: Graph, edges: ArrayLike) -> UInt32Array:
     weights = np.ascontiguousarray(edges)
-    if weights.dtype.kind not in "biu":
-        raise UsageError("weights are whole numbers")
-    if weights.size < graph.transitions:
-        raise UsageError(f"{plural(weights.size, 'weight')} for {plural(graph.transitions, 'transition')}")
-    if weights.size and int(weights.min()) < 0:
-        raise UsageError("weights are not negative")
-    if int(weights.max(initial=0)) > MAX_WEIGHT:
-        raise UsageError(f"weights are at most {MAX_WEIGHT}")
+    assert weights.dtype.kind in "biu" and weights.size >= graph.transitions
+    assert weights.min(initial=0) >= 0 and int(weights.max(initial=0)) <= MAX_WEIGHT
     return weights.astype(np.uint32, copy=False)
 
 

@@ -10,8 +10,6 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from conclave.base.errors import UsageError
-from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_csr import (
     copy_part,
@@ -38,7 +36,7 @@ STUTTER = -1
 class Graph:
     """A labeled transition system in compressed sparse rows.
 
-    A state without transitions is terminal: a run stutters there forever. Inconsistent arrays raise ``UsageError``.
+    A state without transitions is terminal: a run stutters there forever.
 
     offsets: the transitions out of state s are ``range(offsets[s], offsets[s + 1])``.
     targets: the target state of each transition.
@@ -51,18 +49,11 @@ class Graph:
     initial: Int64Array
 
     def __post_init__(self) -> None:
-        states = self.states
-        transitions = self.transitions
-        if states < 0 or self.labels.size != transitions:
-            raise UsageError("a state graph needs states + 1 offsets, and as many labels as targets")
-        if self.offsets[0] != 0 or self.offsets[-1] != transitions or (self.offsets[1:] < self.offsets[:-1]).any():
-            raise UsageError("the offsets of a state graph grow from 0 to the number of transitions")
-        if transitions and int(self.targets.max()) >= states:
-            raise UsageError(
-                f"a transition leads to state {int(self.targets.max())}; there are {plural(states, 'state')}"
-            )
-        if self.initial.size and not 0 <= int(self.initial.min()) <= int(self.initial.max()) < states:
-            raise UsageError(f"an initial state is outside of the {plural(states, 'state')}")
+        # Kernels check no bounds.
+        assert self.labels.size == self.transitions == self.offsets[-1]
+        assert self.offsets[0] == 0 and (self.offsets[1:] >= self.offsets[:-1]).all()
+        assert not self.transitions or self.targets.max() < self.states
+        assert not self.initial.size or 0 <= self.initial.min() <= self.initial.max() < self.states
 
     @staticmethod
     def from_arrays(offsets: ArrayLike, targets: ArrayLike, labels: ArrayLike, initial: ArrayLike) -> Graph:

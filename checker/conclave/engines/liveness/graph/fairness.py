@@ -8,8 +8,6 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike
 
-from conclave.base.errors import UsageError
-from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 from conclave.language.rules import Fairness
 
@@ -22,18 +20,14 @@ class FairnessGroups:
     takes a group infinitely often if it is eventually always enabled (weak), or enabled infinitely often (strong).
 
     group_of_label: the group of each label, or -1 if no fairness is assumed, as for faults.
-    kinds: the strength of each group. A missing entry raises ``UsageError``.
+    kinds: the strength of each group.
     """
 
     group_of_label: Int32Array
     kinds: tuple[Fairness, ...] = ()
 
     def __post_init__(self) -> None:
-        last = int(self.group_of_label.max(initial=-1))
-        if last >= self.groups:
-            raise UsageError(
-                f"a label belongs to fairness group {last}; kinds are given for {plural(self.groups, 'group')}"
-            )
+        assert self.group_of_label.max(initial=-1) < self.groups
 
     @staticmethod
     def from_array(group_of_label: ArrayLike, kinds: Sequence[Fairness]) -> FairnessGroups:
@@ -60,11 +54,3 @@ class FairnessGroups:
 
     def enabled(self, graph: Graph, state: int) -> frozenset[int]:
         return frozenset(self.group(label) for label, _ in graph.successors(state)) - {-1}
-
-    def validate(self, graph: Graph) -> None:
-        """Raise ``UsageError`` unless every label of the graph has an entry."""
-        given = self.group_of_label.size
-        if graph.label_count > given:
-            raise UsageError(
-                f"fairness is given for {plural(given, 'label')}; the graph has a label {graph.label_count - 1}"
-            )

@@ -1,6 +1,5 @@
 """The truth values of atoms on a state graph, and of non-temporal formulas in its states and steps."""
 
-import difflib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -9,7 +8,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
-from conclave.base.numerals import plural
 from conclave.engines.liveness.graph.csr import BoolArray, Graph
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.kernels_csr import find_edge
@@ -25,7 +23,6 @@ from conclave.language.formulas.formula import (
     Or,
     StepAtom,
     Until,
-    atoms_of,
     is_propositional,
     steps_of,
 )
@@ -37,22 +34,6 @@ class Valuation:
 
     atoms: Mapping[str, BoolArray]
     steps: Mapping[str, BoolArray]
-
-    def validate(self, graph: Graph, formula: Formula) -> None:
-        """Raise ``UsageError`` unless every atom of the formula is known and of the right length."""
-        labels = graph.label_count
-        for name in atoms_of(formula):
-            _require_name("predicate", name, self.atoms)
-            if self.atoms[name].size != graph.states:
-                values = plural(self.atoms[name].size, "value")
-                raise UsageError(f"the predicate '{name}' has {values} for {plural(graph.states, 'state')}")
-
-        for name in steps_of(formula):
-            _require_name("step", name, self.steps)
-            if self.steps[name].size < labels:
-                raise UsageError(
-                    f"the step '{name}' has {plural(self.steps[name].size, 'value')} for {plural(labels, 'label')}"
-                )
 
     def states(self, formula: Formula, count: int) -> BoolArray:
         """Evaluate a propositional state formula in each of ``count`` states."""
@@ -81,16 +62,6 @@ def evaluate_connectives(formula: Formula, count: int, leaf: Callable[[Formula],
                 return lhs | rhs
             return ~lhs | rhs
     return leaf(formula)
-
-
-def _require_name(kind: str, name: str, defined: Mapping[str, BoolArray]) -> None:
-    if name not in defined:
-        close = difflib.get_close_matches(name, defined, 1)
-        if close:
-            hint = f"did you mean '{close[0]}'?"
-        else:
-            hint = f"known are: {', '.join(sorted(defined)) or 'none'}"
-        raise UsageError(f"there is no {kind} '{name}' here; {hint}")
 
 
 def holds_somewhere(graph: Graph, formula: Formula, valuation: Valuation) -> bool:
