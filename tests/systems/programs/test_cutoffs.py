@@ -67,3 +67,20 @@ def test_the_annotations_of_a_dataclass_stay_as_they_are(tmp_path):
     path = write_program(tmp_path, "assert Lease(7).holder == 7\ntime.sleep(1)", top)
     path.write_text(f"from __future__ import annotations\n{path.read_text()}")
     assert check(path, n=1, engine="explorer").holds
+
+
+def test_expressions_in_annotations_keep_their_text(tmp_path):
+    top = """
+    def renew(ticks: Between(1, N - 1)) -> Between(N + 1, type(N)):
+        class Lease:
+            left: Between(0, N - ticks)
+        return Lease
+    """
+    main = (
+        "assert renew.__annotations__ == {'ticks': 'Between(1, N - 1)', 'return': 'Between(N + 1, type(N))'}\n"
+        "assert renew(1).__annotations__ == {'left': 'Between(0, N - ticks)'}\n"
+        "time.sleep(1)"
+    )
+    path = write_program(tmp_path, main, top)
+    path.write_text(f"from __future__ import annotations\n{path.read_text()}")
+    assert check(path, n=1, engine="explorer").holds

@@ -14,7 +14,7 @@ import ast
 import builtins
 import linecache
 import threading
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from inspect import iscoroutinefunction
@@ -25,7 +25,7 @@ from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
-from conclave.base.syntax import first_line, parse_statements, statements_in
+from conclave.base.syntax import first_line, parse_statements, statements_in, walk_code
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.remedies import encoding_mistake
@@ -42,8 +42,6 @@ CODE_LOCK = threading.RLock()
 _SET_UPDATES = ("update", "intersection_update", "difference_update", "symmetric_difference_update")
 _LIST_UPDATES = ("append", "appendleft", "extend", "insert", "popleft", "sort", "reverse")
 _MUTATING_METHODS = frozenset(("add", "discard", "remove", "pop", "clear", *_SET_UPDATES, *_LIST_UPDATES))
-
-_SKIPPED_FIELDS = ("annotation", "ctx", "op")
 
 
 @dataclass(eq=False)
@@ -111,7 +109,7 @@ class FunctionSource:
     @cached_property
     def nodes(self) -> tuple[ast.AST, ...]:
         """The nodes of the body in breadth-first order, without annotations, contexts and operators."""
-        return _walk(self.body)
+        return walk_code(self.body)
 
     @cached_property
     def mutated_names(self) -> frozenset[str]:
@@ -238,20 +236,7 @@ def _check_depth(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
 
 @lru_cache(maxsize=256)
 def _syntax(text: str, file: str) -> tuple[ast.AST, ...]:
-    return _walk(parse_statements(text, file)[:1])
-
-
-def _walk(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
-    """Return all nodes breadth first, without ``_SKIPPED_FIELDS``. This is three times as fast as ``ast.walk``."""
-    nodes = list(roots)
-    for node in nodes:  # grows during the loop
-        for name in node._fields:
-            value = getattr(node, name, None)
-            if isinstance(value, list):
-                nodes.extend([child for child in value if isinstance(child, ast.AST)])
-            elif isinstance(value, ast.AST) and name not in _SKIPPED_FIELDS:
-                nodes.append(value)
-    return tuple(nodes)
+    return walk_code(parse_statements(text, file)[:1])
 
 
 @lru_cache(maxsize=256)

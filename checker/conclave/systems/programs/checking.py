@@ -22,8 +22,9 @@ from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
 from conclave.base.worker import wait_for_message
+from conclave.checking.asking.unknown import all_unknown
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
@@ -108,7 +109,15 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     results = tuple(verdicts.found.get(prop.name, builder.unknown(prop, stop)) for prop in states)
     stop = Stop(Cause.UNSUPPORTED, f"--engine {SIMULATE} cannot check this property; use --engine {EXPLORER}")
     results += tuple(builder.unknown(prop, stop) for prop, _ in request.selection.temporal)
-    result = _result(request, results, notes=(note,), interrupted=interrupted)
+    result = Run(
+        request.model,
+        request.name,
+        shown_parameters(request.model),
+        results,
+        notes=(note,),
+        interrupted=interrupted,
+        left_out=request.selection.left_out,
+    )
     return verdicts.with_outage(_with_remarks(result, tally), simulation.leaderless, tally)
 
 
@@ -117,7 +126,7 @@ def search_alone(request: Request, search: Search) -> Run:
     try:
         return search(request)
     except HiddenState as obstacle:
-        return _undecided(request, Stop(Cause.UNSUPPORTED, _describe_obstacle(obstacle)))
+        return all_unknown(request, EXPLORER, Stop(Cause.UNSUPPORTED, _describe_obstacle(obstacle)))
 
 
 def needs_long_runs(request: Request, result: Run) -> bool:
@@ -186,11 +195,11 @@ class RunThenProve:
         try:
             return search_alone(watched, search)
         except GaveUp as problem:  # while the model was being bound
-            return _undecided(request, Stop(problem.cause, f"{problem}; give more with --seconds"))
+            return all_unknown(request, EXPLORER, Stop(problem.cause, f"{problem}; give more with --seconds"))
         except KeyboardInterrupt:
             if request.deadline.remaining != 0:
-                return _undecided(request, Stop(Cause.INTERRUPT, "interrupted"))
-            return _undecided(request, Stop(Cause.TIME, "out of time; give more with --seconds"))
+                return all_unknown(request, EXPLORER, Stop(Cause.INTERRUPT, "interrupted"))
+            return all_unknown(request, EXPLORER, Stop(Cause.TIME, "out of time; give more with --seconds"))
         finally:
             cancel_alarm()  # from here on, it would cost all results; the waits for the runs poll the deadline
 
@@ -464,28 +473,6 @@ def _is_short(verdict: Verdict) -> bool:
 def _describe_obstacle(obstacle: ModelMistake) -> str:
     place = f"{obstacle.position}: " if obstacle.position else ""
     return f"{place}{obstacle.problem}; {obstacle.remedy}"
-
-
-def _undecided(request: Request, stop: Stop) -> Run:
-    chosen = request.selection
-    builder = VerdictBuilder(EXPLORER, request.model)
-    properties: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states]
-    properties += [prop for prop, _ in chosen.temporal]
-    verdicts = tuple(builder.unknown(prop, stop) for prop in properties)
-    return _result(request, verdicts, notes=(), interrupted=stop.cause is Cause.INTERRUPT)
-
-
-def _result(request: Request, verdicts: tuple[Verdict, ...], *, notes: tuple[str, ...], interrupted: bool) -> Run:
-    model = request.model
-    return Run(
-        model,
-        request.name,
-        shown_parameters(model),
-        verdicts,
-        notes=notes,
-        interrupted=interrupted,
-        left_out=request.selection.left_out,
-    )
 
 
 def _report_progress(

@@ -7,6 +7,7 @@ from types import CoroutineType, FrameType
 from typing import Any
 
 from conclave.systems.actors.frames import variables_of
+from conclave.systems.programs.collector import known_tasks
 from conclave.systems.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
 from conclave.systems.programs.machine.scheduler import frames_of, is_users
 
@@ -24,8 +25,7 @@ class Locals(Mapping[str, Any]):
 
     def _frames(self) -> Iterator[FrameType]:
         stacks = [frames_of(thread.greenlet.gr_frame)[::-1] for thread in self._process.machine.threads]
-        tasks = getattr(self._process.modules.loaded.get("asyncio.tasks"), "__dict__", {})
-        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
+        known = known_tasks(self._process.modules)
         chains = filter(None, (list(awaited_frames(task.get_coro())) for task in known))
         stacks += sorted(chains, key=lambda chain: [(frame.f_code.co_filename, frame.f_lineno) for frame in chain])
         return (frame for stack in stacks for frame in stack if is_users(frame.f_code.co_filename))

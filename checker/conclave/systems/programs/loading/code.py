@@ -9,6 +9,7 @@ from functools import cache
 from pathlib import Path
 from types import CodeType
 
+from conclave.base import syntax
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.systems.actors import rewriting
@@ -54,7 +55,7 @@ def _installed_code(file: str, is_shared: bool) -> CodeType:
 
 @cache
 def _rewriter_version() -> bytes:
-    files = rewriting.__file__, observed.__file__, arithmetic.__file__, finalizers.__file__, __file__
+    files = syntax.__file__, rewriting.__file__, observed.__file__, arithmetic.__file__, finalizers.__file__, __file__
     sources = b"".join(Path(file).read_bytes() for file in files)
     return hashlib.blake2b(sources + sys.version.encode()).digest()
 

@@ -2,6 +2,7 @@
 
 All code tells it of ``type(x)`` and of exceptions that a ``with`` may swallow, in which a time could be taken for no
 number. The program's own code also tells it of the rounds of ``while`` loops, and of where it reads sets in order.
+Annotations stay as they are, since libraries read their text.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ import ast
 from copy import deepcopy
 from typing import Any
 
+from conclave.base.syntax import walk_code
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs.machine.arithmetic import observe_operator, operand
 from conclave.systems.programs.machine.clock import as_number
@@ -28,7 +30,7 @@ _SELECTORS = ("max", "min", "sorted")
 
 def observe(tree: ast.Module, is_own: bool) -> ast.Module:
     """Change a module in place. Some new nodes lack a location until ``rewrite`` gives them one."""
-    for node in _nodes_of(tree):
+    for node in walk_code([tree]):
         _observe_times(node)
         if is_own:
             _observe_sets(node)
@@ -40,25 +42,13 @@ def observe(tree: ast.Module, is_own: bool) -> ast.Module:
 
 def observe_arithmetic(tree: ast.Module, file: str, is_own: bool) -> None:
     """Change a module after ``rewrite``, which would take the new calls for waits. A library must import a clock."""
-    nodes = _nodes_of(tree)
+    nodes = walk_code([tree])
     imported = {node.name for node in nodes if isinstance(node, ast.alias)}
     imported |= {node.module or "" for node in nodes if isinstance(node, ast.ImportFrom)}
     if is_own or imported & {"time", "datetime"}:
         for number, node in enumerate(nodes):
             if isinstance(node, ast.BinOp | ast.Compare):
                 observe_operator(node, file, number, is_own)
-
-
-def _nodes_of(tree: ast.AST) -> list[ast.AST]:
-    """Like ``ast.walk``, in a third of the time."""
-    nodes = [tree]
-    for node in nodes:  # the list grows during the loop
-        for field in vars(node).values():
-            if type(field) is list:
-                nodes += [item for item in field if isinstance(item, ast.AST)]
-            elif isinstance(field, ast.AST) and field._fields:
-                nodes.append(field)
-    return nodes
 
 
 def _call(helper: str, place: ast.AST, *arguments: ast.expr) -> ast.Call:
