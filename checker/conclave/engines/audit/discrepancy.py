@@ -16,7 +16,6 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Beyond, InternalError, ModelFault, Position
-from conclave.base.tracing import traced_lines
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
@@ -202,6 +201,8 @@ def _line(position: Position | None) -> Line | None:
 
 def _executed_lines(action: Callable[[], object]) -> list[Line]:
     """Return the lines of the model's code that ``action`` executes, in order."""
+    from conclave.base.tracing import traced_lines  # only a failed audit needs it
+
     with suppress(ModelFault), traced_lines(_is_of_model) as lines:
         action()
     return [Line(code.co_filename, number) for code, number in lines]

@@ -98,7 +98,7 @@ def _is_method(name: str, methods: Mapping[str, Any]) -> bool:
     return name in methods and not any(op.opname == "STORE_ATTR" and op.argval == name for op in instructions)
 
 
-def _is_actor(node: ast.expr, tree: ast.Module) -> bool:
+def _is_actor(node: ast.expr, tree: ast.stmt) -> bool:
     """Return whether an expression denotes an actor: ``self``, or an element of the parameter with all actors."""
     parameters = {part.arg for part in ast.walk(tree) if isinstance(part, ast.arg)} - {"self", "message", "timer"}
     loops = (part for part in ast.walk(tree) if isinstance(part, ast.For | ast.comprehension))
