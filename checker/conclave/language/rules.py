@@ -229,10 +229,6 @@ def when(condition: bool) -> None:
         raise Disabled
 
 
-IGNORES_BOUNDS = "__ignores_bounds__"
-"""Attribute of a model that is compiled without the bounds of ``within``."""
-
-
 ON_BOUND: ContextVar[Callable[[bool], None]] = ContextVar("on_bound", default=lambda _: None)
 """Gets the condition of each ``within`` that Python executes."""
 

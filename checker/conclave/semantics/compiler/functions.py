@@ -16,7 +16,6 @@ from typing import Any
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.lifted_bounds import ceilings_by_slot, ceilings_of, ignores_bounds, lifted_lines
-from conclave.language.rules import IGNORES_BOUNDS
 from conclave.semantics.compiler import dicts, iterators, records
 from conclave.semantics.compiler.attributes import attribute
 from conclave.semantics.compiler.conversion import ConversionError, as_set
@@ -67,11 +66,7 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     model = evaluator.model
     shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
-    if (
-        IGNORES_BOUNDS not in vars(model)
-        and not ignores_bounds(model)
-        and node.position.line not in lifted_lines(model)
-    ):
+    if not ignores_bounds(model) and node.position.line not in lifted_lines(model):
         ceilings = " and ".join(f"{slot} <= {limit}" for slot, limit in ceilings_by_slot(model).items())
         text = ceilings or node.arguments[0].at.simplified_text(shown)
         kind = kind_of_bounds_in(evaluator.call_stack[-1].function.source.function)

@@ -195,9 +195,9 @@ def test_a_mistake_that_needs_more_nodes_than_any_sample_is_not_proved() -> None
     assert not is_guessed(model_class(PING_PONG, '"a"', "self.n > 7")())
 
 
-def test_the_verdict_says_that_an_election_retries() -> None:
+def test_the_verdict_names_the_step_that_repeats() -> None:
     prover, conditions = endings_of(model_class(RETRY, "", "True")(), "rests")
-    with pytest.raises(NotProved, match="step time_out: the election retries on a timeout"):
+    with pytest.raises(NotProved, match="step time_out: it may repeat forever"):
         prover.guess("rests", conditions)
 
 

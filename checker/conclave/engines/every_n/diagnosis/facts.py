@@ -1,9 +1,9 @@
-"""The state of a small instance as facts, each of which can be told to Z3, tested in a state, and printed.
+"""The state of a small instance as facts, each of which can be stated to Z3 and written into a state.
 
 Each entry of a variable is split into *parts*: a field of a record, a possible member of a set, a possible message on a
 link, or else the whole entry. A ``Fact`` gives one part one value, so a state is one fact for each part. ``parts_of``
 lists the parts of a model, and ``state_of`` turns chosen facts into a state for the interpreter. In between,
-``search.py`` chooses the facts one at a time.
+``narrowing.py`` chooses the facts one at a time.
 """
 
 from __future__ import annotations
@@ -17,16 +17,14 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.engines.every_n.invariants.structures import NONE, element_type, map_entries, numbers_of
+from conclave.engines.every_n.invariants.structures import NONE, element_type, is_map, map_entries, numbers_of
 from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, member_terms, set_of
 from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.smt.connectives import and_
 from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
-from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
-from conclave.semantics.traces.trace_text import format_value
 
 MAX_COPIES = 2
 """A state has at most this many copies of a message."""
@@ -41,20 +39,12 @@ class TooLarge(Exception):
 
 @dataclass(frozen=True, eq=False)
 class Entry:
-    """The ``index``-th entry of a variable's nested maps, or the variable itself if it is no map.
-
-    ``keys`` are the keys as terms, and ``labels`` as text.
-    """
+    """An entry of a variable's nested maps, or the variable itself if it is no map."""
 
     variable: str
-    index: int
     keys: Sequence[Term]
-    labels: tuple[str, ...]
     type: Any
     initial: Plain
-
-    def __str__(self) -> str:
-        return self.variable + "".join(f"[{label}]" for label in self.labels)
 
 
 @dataclass(frozen=True, eq=False)
@@ -62,9 +52,6 @@ class Fact:
     part: Part
     value: Plain
     formula: Term
-
-    def __str__(self) -> str:
-        return self.part.describe(self.value)
 
 
 @dataclass(frozen=True, eq=False)
@@ -99,9 +86,6 @@ class Part:
     def write(self, whole: Plain, value: Plain) -> Plain:
         return value
 
-    def describe(self, value: Plain) -> str:
-        return f"{self.entry} is {self.type.show(value)}"
-
 
 @dataclass(frozen=True, eq=False)
 class Field(Part):
@@ -112,10 +96,6 @@ class Field(Part):
 
     def write(self, whole: Plain, value: Plain) -> Plain:
         return (*whole[: self.position], value, *whole[self.position + 1 :])
-
-    def describe(self, value: Plain) -> str:
-        name, _ = self.entry.type.fields[self.position]
-        return f"{self.entry}.{name} is {self.type.show(value)}"
 
 
 @dataclass(frozen=True, eq=False)
@@ -146,20 +126,12 @@ class Member(Part):
     def write(self, whole: Plain, value: Plain) -> Plain:
         return whole | {self.element} if value else whole - {self.element}
 
-    def describe(self, value: Plain) -> str:
-        return f"{self.type.show(self.element)} is {'in' if value else 'not in'} {self.entry}"
-
 
 class InTransit(Member):
     """How often the message ``element`` is on a link."""
 
     def write(self, whole: Plain, value: Plain) -> Plain:
         return (*whole, *[self.element] * value)
-
-    def describe(self, value: Plain) -> str:
-        source, target = self.entry.labels
-        how = ("not in transit", "in transit", "in transit twice")[value]
-        return f"{format_value(self.type, self.element)} is {how} from {source} to {target} on {self.entry.variable}"
 
 
 def parts_of(model: Model, rules: TranslatedRules) -> Iterator[Part]:
@@ -169,11 +141,10 @@ def parts_of(model: Model, rules: TranslatedRules) -> Iterator[Part]:
         if name not in mutable:
             continue
         leaves = rules.vocabulary.variable_of(mutable[name]).leaves
-        labels = labels_of(typ)
-        for index, (numbers, entry_type, initial) in enumerate(map_entries(typ, start)):
+        for numbers, entry_type, initial in map_entries(typ, start):
             check_deadlines()
             keys = list(map(term_of, leaves[0].keys, numbers))
-            yield from _split(Entry(name, index, keys, labels[index], entry_type, initial), leaves)
+            yield from _split(Entry(name, keys, entry_type, initial), leaves)
 
 
 def _split(entry: Entry, leaves: Sequence[Leaf]) -> Iterator[Part]:
@@ -223,15 +194,5 @@ def _holds(leaves: Sequence[Leaf], keys: Sequence[Term], numbers: Sequence[Any])
     return and_(*(leaf(*keys) == term_of(leaf.value, number) for leaf, number in zip(leaves, numbers, strict=True)))
 
 
-def _is_map(typ: types.Type) -> bool:
-    return isinstance(typ, types.MapType) and not isinstance(typ, SentSetType)
-
-
-def labels_of(typ: Any) -> list[tuple[str, ...]]:
-    if not _is_map(typ):
-        return [()]
-    return [(typ.domain.show(key), *rest) for key in typ.keys for rest in labels_of(typ.element_type)]
-
-
 def _nested(typ: Any, entries: Iterator[Plain]) -> Plain:
-    return tuple(_nested(typ.element_type, entries) for _ in typ.keys) if _is_map(typ) else next(entries)
+    return tuple(_nested(typ.element_type, entries) for _ in typ.keys) if is_map(typ) else next(entries)

@@ -19,7 +19,7 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.engines.every_n.invariants.samples import random_start
+from conclave.engines.every_n.invariants.random_values import random_start
 from conclave.engines.every_n.invariants.structures import NONE
 from conclave.engines.every_n.translation.evidence import ChoiceWitness
 from conclave.engines.every_n.translation.formulas import with_sizes

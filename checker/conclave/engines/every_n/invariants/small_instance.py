@@ -35,10 +35,6 @@ COUNTER_VALUES = 3
 RLIMIT = 1_000_000
 """Z3's resource limit for showing that a set of lemmas suffices (about a third of a second)."""
 
-MIN_EXAMPLE_NODES = 2
-MAX_EXAMPLE_NODES = 3
-"""The range of the number of nodes in a state that is shown to the user."""
-
 
 class SmallInstance:
     """An instance with a fixed number of nodes, in which quantifiers are expanded into cases."""

@@ -3,22 +3,17 @@
 Guessing, validation and diagnosis share this encoding. Start with ``numbers_of``.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
 import numpy as np
 import z3
-from numpy.typing import NDArray
 
 from conclave.engines.every_n.translation.signature import Term
 from conclave.language.data import types
 from conclave.language.data.data_types import LiteralType
 from conclave.language.data.ever_sent import SentSetType
-from conclave.language.data.types import Plain
-
-ValueColumn = tuple[Sequence[Plain], NDArray[np.int64]]
-"""The distinct values of a state variable, and for each state the index of its value."""
 
 Values = Any
 """A NumPy array of integers or Booleans."""
@@ -58,9 +53,13 @@ OPERATIONS: dict[int, Any] = {
 """The operators that occur in predicates and properties."""
 
 
+def is_map(typ: types.Type) -> bool:
+    return isinstance(typ, types.MapType) and not isinstance(typ, SentSetType)
+
+
 def map_entries(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]]:
     """Yield the keys, the type and the value of each entry of nested maps."""
-    if isinstance(typ, types.MapType) and not isinstance(typ, SentSetType):
+    if is_map(typ):
         for key, item in zip(typ.keys, value, strict=True):
             for keys, entry_type, entry in map_entries(typ.element_type, item):
                 yield (*numbers_of(typ.domain, key), *keys), entry_type, entry

@@ -17,8 +17,7 @@ from typing import TYPE_CHECKING, cast
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.certificate import certificate_text, verify, with_limits
 from conclave.engines.every_n.coverage import Coverage
-from conclave.engines.every_n.diagnosis.ends import describe_example, explain_end
-from conclave.engines.every_n.diagnosis.repetition import explain_repetition
+from conclave.engines.every_n.diagnosis.open_conditions import explain_condition
 from conclave.engines.every_n.guessing.instance import TooHard
 from conclave.engines.every_n.invariants.goals import (
     description_of,
@@ -139,13 +138,20 @@ class TerminationProver:
         try:
             guess = self._guesser.guess(conditions, stated)
         except NoRanking as failure:
-            raise NotProved(explain_repetition(self._model, failure.steps)) from None
+            raise NotProved(self._explain_repetition(failure.steps)) from None
         except BadEnd as end:
-            problem = explain_end(self._model, self._rules, end.condition, end.lemmas, conditions.prevents_end)
+            problem = explain_condition(self._model, self._rules, end.condition, end.lemmas, conditions.prevents_end)
             raise NotProved(problem) from None
         except TooHard:
             raise NotProved("the search for measures and lemmas has reached its limit; write some yourself") from None
         return self._prove(name, guess.conditions, list(dict.fromkeys([*stated, *guess.lemmas])), guess.premises)
+
+    def _explain_repetition(self, steps: Sequence[str]) -> str:
+        """Say that no guessed measure ranks ``steps``. Deliveries are blamed only if nothing else is."""
+        spontaneous = [rule.name for rule in self._model.rules if rule.name in steps and rule.network is None]
+        problem = f"no guessed measure falls with step {' or '.join(spontaneous or steps)}"
+        reason = "it may repeat forever if timing, chance and the order of messages are ignored, as in a proof"
+        return f"{problem}: {reason}. Write a @measure, or use --engine explorer"
 
     def obstacle_to_guessing(self) -> str | None:
         """Return what the model has that guessed measures and lemmas cannot speak of."""
@@ -235,13 +241,7 @@ class TerminationProver:
             used = refute(variant.formulas, lemmas)
             if used is not None:
                 return variant, used
-        if vc.is_about_end:
-            raise NotProved(explain_end(self._model, self._rules, vc, lemmas, conditions.prevents_end))
-
-        message = f"{vc.problem}, and no lemma rules this out"
-        if state := describe_example(self._model, self._rules, vc, lemmas):
-            message += f". In such a state, which need not be reachable, {state}"
-        raise NotProved(message)
+        raise NotProved(explain_condition(self._model, self._rules, vc, lemmas, conditions.prevents_end))
 
     def describe(self, proof: TerminationProof) -> list[str]:
         """Describe the measures of a proof in order, and then its lemmas."""

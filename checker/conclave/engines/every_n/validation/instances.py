@@ -19,7 +19,7 @@ from typing import Any
 
 import z3
 
-from conclave.engines.every_n.invariants.samples import random_value
+from conclave.engines.every_n.invariants.random_values import random_value
 from conclave.engines.every_n.invariants.structures import (
     COLLECTIONS,
     NONE,

@@ -19,7 +19,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake
 from conclave.base.shared_work import shared_map
 from conclave.engines.every_n.invariants.lemmas import Lemma
-from conclave.engines.every_n.invariants.samples import random_value
+from conclave.engines.every_n.invariants.random_values import random_value
 from conclave.engines.every_n.translation.evidence import PredicateFormula
 from conclave.engines.every_n.translation.formulas import subterms, symbols_in
 from conclave.engines.every_n.translation.signature import COPIES, Term, as_term
