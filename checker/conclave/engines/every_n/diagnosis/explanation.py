@@ -8,7 +8,7 @@ effects. The resulting ``FailedProof`` shows the variables that the violation de
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import product
+from itertools import combinations, product
 from typing import Any
 
 import z3
@@ -130,6 +130,7 @@ class _Example:
             return None
         query = Narrowing(solver)
         query.prefer(list(self._exact_voter_tests()))
+        query.prefer(list(self._distinct_nodes()))
         facts = query.smallest_state(list(parts_of(self._small, self._rules)))
         step = None if facts is None else self._step(query)
         if facts is None or step is None:
@@ -155,6 +156,12 @@ class _Example:
             total = z3.Sum([z3.If(test.voters(z3.IntVal(node)), 1, 0) for node in range(self._nodes)])
             condition = z3.substitute(test.condition, (test.total, total))
             yield test.outcome == z3.substitute(condition, (N, z3.IntVal(self._nodes)))
+
+    def _distinct_nodes(self) -> Iterator[Term]:
+        """Yield that the nodes of the step differ, since a message from a node to itself is seldom the point."""
+        vocabulary = self._rules.vocabulary
+        nodes = [argument for argument in self._arguments if vocabulary.kind_of(argument) is vocabulary.node_kind]
+        return (a != b for a, b in combinations(nodes, 2))
 
     def _rule(self, model: Model) -> Rule:
         return next(rule for rule in model.rules if rule.name == self._gap.step.name)
