@@ -122,7 +122,7 @@ class _Example:
         self._small = small_model(model, nodes)
         roomy = with_size(model, InstanceSize(nodes, REPLAY_NUMBERS))
         self._model = absolute_model(resized(roomy, {LIFTED: REPLAY_NUMBERS}))
-        self._arguments = [constant for argument in gap.step.arguments for constant in constants_of(argument)]
+        self._arguments = gap.step.parameters
 
     def find(self, claim: Claim, assumed: Sequence[Lemma]) -> InductionStep | None:
         solver = self._instance.solver_with(self._gap.step, self._gap.lemma, assumed)

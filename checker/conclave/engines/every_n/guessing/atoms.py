@@ -139,7 +139,7 @@ class Atoms:
         """Return whether an atom only says which nodes are meant: live ones, or those in some order."""
         view = view_of(atom)
         if (leaf := self._rules.leaves.get(view.name)) in self._maps:
-            return is_built_in(self._vocabulary.declaration(leaf).position)
+            return is_of_environment(self._vocabulary, leaf)
         names = [part.name for part in subviews(atom) if not part.parts or part.operator == z3.Z3_OP_UNINTERPRETED]
         kinds = map(self._vocabulary.kinds.get, names)
         return all(kind is not None and self.is_node(kind) for kind in kinds)
@@ -158,7 +158,7 @@ class Atoms:
                 return False
             if leaf.message is not None and view.name == leaf.name and not view.parts[0].term.eq(voter):
                 return False
-            if leaf in self._maps and is_built_in(self._vocabulary.declaration(leaf).position):
+            if leaf in self._maps and is_of_environment(self._vocabulary, leaf):
                 return False
         if view.operator not in COMPARISONS:
             return True
@@ -184,12 +184,8 @@ class Atoms:
         return entries
 
     def _states_of(self, value: Term, kind: ScalarKind, reach: Reach) -> Iterator[Term]:
-        if kind.sort == z3.BoolSort():
-            yield value
-        elif kind.low is None:
-            members = member_terms(kind.sort)
-            tested = members[1:] if len(members) == 2 else members  # of two tests, one would negate the other
-            yield from (value == member for member in tested)
+        if kind.low is None:
+            yield from finite_tests(value)
         elif not self.is_node(kind) and reach > Reach.FIELDS:
             yield value > 0
             if kind.first is not None:
@@ -269,10 +265,24 @@ class Atoms:
                 yield from (entry == number for number in self._fitting(kind, numbers))
 
 
+def is_of_environment(vocabulary: Vocabulary, leaf: Leaf) -> bool:
+    """Return whether Conclave declares a variable, and not the model."""
+    declared = vocabulary.declaration(leaf)
+    return declared is not None and is_built_in(declared.position)
+
+
 def is_budget(vocabulary: Vocabulary, leaf: Leaf) -> bool:
     """Return whether a function counts the faults that are left. No guessed lemma reads it."""
-    declared = vocabulary.declaration(leaf)
-    return leaf.name.endswith("_left") and declared is not None and is_built_in(declared.position)
+    return leaf.name.endswith("_left") and is_of_environment(vocabulary, leaf)
+
+
+def finite_tests(value: Term) -> list[Term]:
+    """Return the atoms that tell the values of a Boolean or an enumeration apart."""
+    if z3.is_bool(value):
+        return [value]
+    members = member_terms(value.sort())
+    tested = members[1:] if len(members) == 2 else members  # of two tests, one would negate the other
+    return [value == member for member in tested]
 
 
 def _may_share(a: ScalarKind, b: ScalarKind) -> bool:

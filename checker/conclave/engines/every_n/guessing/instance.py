@@ -15,7 +15,6 @@ from conclave.engines.every_n.invariants.small_instance import SmallInstance
 from conclave.engines.every_n.invariants.structures import NONE, enum_index
 from conclave.engines.every_n.translation.formulas import open_quantifier, range_of
 from conclave.engines.every_n.translation.majorities import majority_body
-from conclave.engines.every_n.translation.records import constants_of
 from conclave.engines.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term, as_bool
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.engines.every_n.validation.coded_steps import key_names
@@ -75,8 +74,7 @@ class SamplingInstance(SmallInstance):
     def _stays_in_window(self, step: GuardedTransition) -> Iterator[Term]:
         """Yield that the step reads and writes no other numbers, since no lemma would constrain their entries."""
         vocabulary = self.rules.vocabulary
-        for argument in step.arguments:
-            yield from (self._in_window(part, vocabulary.kinds[str(part)]) for part in constants_of(argument))
+        yield from (self._in_window(part, vocabulary.kinds[str(part)]) for part in step.parameters)
         detail = vocabulary.detail
         if detail and not (vocabulary.node_kind in vocabulary.ordered or vocabulary.has_ring or detail.intervals):
             # The nodes seem symmetric, so the first ones may take the step.

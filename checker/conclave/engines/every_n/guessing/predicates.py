@@ -14,12 +14,12 @@ from typing import NamedTuple
 
 import z3
 
-from conclave.engines.every_n.guessing.atoms import is_budget
+from conclave.engines.every_n.guessing.atoms import finite_tests, is_budget, is_of_environment
 from conclave.engines.every_n.guessing.related_types import related_kinds
 from conclave.engines.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes, relations_of
 from conclave.engines.every_n.invariants.lemmas import has_passed
 from conclave.engines.every_n.translation.signature import NIL, TRUE, Leaf, N, ScalarKind, Term, member_terms
-from conclave.engines.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.translation.writes import mentions
 
 NODE_NAMES = ("x node", "y node", "z node")
@@ -56,7 +56,8 @@ class Predicates:
         self.nodes = [vocabulary.variable(name, self.node) for name in NODE_NAMES]
         self.other = vocabulary.variable("w node", self.node)
         self.maps = [leaf for leaf in rules.leaves.values() if self._is_map(leaf)]
-        self.alive = next((leaf for leaf in self.maps if leaf.title == "alive" and self.is_built_in(leaf)), None)
+        built_in = (leaf for leaf in self.maps if is_of_environment(vocabulary, leaf))
+        self.alive = next((leaf for leaf in built_in if leaf.title == "alive"), None)
 
         relations = [relation for relation in relations_of(rules) if self.is_network(relation.leaf)]
         self._int_nodes = set(maps_of_int_nodes(rules, relations))
@@ -65,9 +66,6 @@ class Predicates:
 
         formulas = {formula.get_id(): formula for formula in self._formulas()}
         self.all = [Predicate(self._arity(formula), formula) for formula in formulas.values()]
-
-    def is_built_in(self, leaf: Leaf) -> bool:
-        return is_built_in(self.vocabulary.declaration(leaf).position)
 
     def _is_map(self, leaf: Leaf) -> bool:
         if self.vocabulary.declaration(leaf) is None or leaf.is_network or leaf.is_length or leaf.value.element:
@@ -81,13 +79,10 @@ class Predicates:
         return leaf.is_network and leaf.keys[0] is self.node
 
     def _message(self, relation: Relation) -> Message:
-        declared = {key.get_id(): kind for key, kind in zip(relation.keys, relation.leaf.keys, strict=True)}
         fields = []
         for k, (slot, kind) in enumerate(relation.slots[2:]):
-            field = self.vocabulary.variable(
-                f"v{k + 1 if k else ''} {declared[slot.get_id()].name}", declared[slot.get_id()]
-            )
-            fields.append((field, kind))
+            declared = relation.declared_kind(slot)
+            fields.append((self.vocabulary.variable(f"v{k + 1 if k else ''} {declared.name}", declared), kind))
         sender = self.vocabulary.variable("a node", self.node)
         return Message(relation, sender, self.vocabulary.variable("b node", self.node), fields)
 
@@ -150,12 +145,8 @@ class Predicates:
         return [atom for entry, kind in numbers if self._is_identifier(entry) for atom in self.states_of(entry, kind)]
 
     def states_of(self, entry: Term, kind: ScalarKind) -> Iterator[Term]:
-        if z3.is_bool(entry):
-            yield entry
-        elif kind.low is None:
-            members = member_terms(kind.sort)
-            tested = members[1:] if len(members) == 2 else members  # of two tests, one would negate the other
-            yield from (entry == member for member in tested)
+        if kind.low is None:
+            yield from finite_tests(entry)
         elif kind.optional:
             yield entry == NIL
         elif self._is_identifier(entry):

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 import z3
 
 from conclave.engines.every_n.translation.signature import ScalarKind, Term
-from conclave.engines.every_n.translation.term_views import TermView, subviews, view_of
+from conclave.engines.every_n.translation.term_views import ORDERS, TermView, subviews, view_of
 from conclave.engines.every_n.translation.transitions import TranslatedRules
 
-COMPARISONS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT)
+COMPARISONS = (*ORDERS, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT)
 
 
 def related_kinds(rules: TranslatedRules, goal: Term) -> list[set[ScalarKind]]:

@@ -8,7 +8,7 @@ import z3
 
 from conclave.engines.every_n.translation.evidence import ChoiceWitness
 from conclave.engines.every_n.translation.history import LinkHistory
-from conclave.engines.every_n.translation.records import constants_of, parts_of
+from conclave.engines.every_n.translation.records import parts_of
 from conclave.engines.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
 from conclave.engines.every_n.translation.term_views import name_of, subviews
 from conclave.engines.every_n.translation.transitions import TranslatedRules
@@ -38,6 +38,10 @@ class Relation:
     @property
     def has_sets(self) -> bool:
         return any(kind.element is not None for _, kind in self.slots)
+
+    def declared_kind(self, slot: Term) -> ScalarKind:
+        """Return the type that the model declares for a slot. It differs from that in ``slots`` for ``int_nodes``."""
+        return next(kind for key, kind in zip(self.keys, self.leaf.keys, strict=True) if key.eq(slot))
 
     def keys_at(self, values: Sequence[Term]) -> list[Term]:
         given = {slot.ast.value: value for (slot, _), value in zip(self.slots, values, strict=True)}
@@ -98,7 +102,7 @@ def maps_of_int_nodes(rules: TranslatedRules, relations: Sequence[Relation]) -> 
     """Yield the variables that are declared as ``int``, but to which a rule assigns a node."""
     vocabulary = rules.vocabulary
     for step in rules.steps:
-        parts = [part for argument in step.arguments for part in constants_of(argument)]
+        parts = step.parameters
         received = set()
         for relation in relations:
             if len(parts) == len(relation.keys):  # the arguments are the ends of a link and a message

@@ -24,11 +24,10 @@ from conclave.engines.every_n.invariants.structures import NONE, OPERATIONS, Val
 from conclave.engines.every_n.translation.formulas import open_quantifier
 from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
 from conclave.engines.every_n.translation.signature import NIL, Leaf, Term
-from conclave.engines.every_n.translation.term_views import TermView, name_of, subviews, view_of
+from conclave.engines.every_n.translation.term_views import ORDERS, TermView, name_of, subviews, view_of
 from conclave.engines.every_n.translation.transitions import TranslatedRules
 from conclave.engines.every_n.validation.instances import Table
 
-_ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
 _ORIGIN = "the outer row"
 _KEY_BITS = 40
 _MULTIPLIER = 37
@@ -173,7 +172,7 @@ class _Rows:
             result = not view.has_quantifier
             for part in view.parts if result else ():
                 result = result & self.is_in_cause(part)
-            if view.operator in _ORDERS and not view.has_quantifier:  # that None is small is an accident
+            if view.operator in ORDERS and not view.has_quantifier:  # that None is small is an accident
                 result = result & (np.minimum(*map(self.value, view.parts)) != NONE)
             if view.name in self._cause and not view.has_quantifier:
                 result = result & self._cause[view.name].at(self.states, [*map(self.value, view.parts)])

@@ -215,8 +215,7 @@ def evident_lemmas(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Iter
         if isinstance(history, LinkHistory) and history.tracked[0] is relation.leaf:
             yield implies(premise, history.leaf(*premise.keys))
 
-    declared = {key.get_id(): kind for key, kind in zip(relation.keys, relation.leaf.keys, strict=True)}
-    fields = {k: names.variable(declared[relation.slots[k][0].get_id()]) for k in relation.int_nodes}
+    fields = {k: names.variable(relation.declared_kind(relation.slots[k][0])) for k in relation.int_nodes}
     premise = Premise(relation, [fields.get(k, pair) for k, pair in enumerate(premise.variables)])
     for field, kind in fields.values():
         yield implies(premise, z3.Or(field == NIL, field >= 0) if kind.optional else field >= 0)

@@ -24,7 +24,6 @@ from conclave.engines.every_n.invariants.structures import NONE
 from conclave.engines.every_n.translation.evidence import ChoiceWitness
 from conclave.engines.every_n.translation.formulas import with_sizes
 from conclave.engines.every_n.translation.history import LinkHistory
-from conclave.engines.every_n.translation.records import constants_of
 from conclave.engines.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term, members_of
 from conclave.engines.every_n.translation.term_views import name_of
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
@@ -139,7 +138,7 @@ class _CodedStep:
 
     def __init__(self, step: GuardedTransition, model: Model, coder: FormulaCompiler, written: Sequence[Leaf]) -> None:
         self.name = step.name
-        self.arguments = [name_of(part) for argument in step.arguments for part in constants_of(argument)]
+        self.arguments = [*map(name_of, step.parameters)]
         self.is_enabled = coder.function(z3.And([condition for condition, _ in step.requirements]))
         self.facts = coder.function(step.guard) if coder.vocabulary.tallies else None
         self.writes = [_CodedWrite(leaf, write, coder) for leaf in written for write in step.writes.get(leaf.name, ())]

@@ -6,7 +6,7 @@ one long attempt. A small instance suggests which lemmas to try.
 
 from collections.abc import Sequence
 from contextlib import nullcontext
-from functools import cache, cached_property, lru_cache, partial
+from functools import cache, cached_property, lru_cache
 from itertools import product
 from typing import NamedTuple
 
@@ -43,8 +43,13 @@ MAX_CASES = 20_000
 LemmaCore = Sequence[Lemma] | None
 
 
-class _Attempt(NamedTuple):
-    """One query: the lemmas that it may use, and the settings of Z3 (see ``try_unsat_core``)."""
+class Attempt(NamedTuple):
+    """One query: the lemmas that it may use, and the settings of Z3.
+
+    ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching. With ``is_lazy``, a term that
+    an instantiation has made leads to further ones only when all else is consistent. ``adds_terms``: see
+    ``with_ground_terms``.
+    """
 
     lemmas: Sequence[Lemma]
     use_mbqi: bool
@@ -73,18 +78,18 @@ class LemmaSelector:
         simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
         core = None
         if cases:
-            core = self._first_core(formulas, [_Attempt(simple, use_mbqi=False, rlimit=EASY_RLIMIT)])
+            core = self._first_core(formulas, [Attempt(simple, use_mbqi=False, rlimit=EASY_RLIMIT)])
             if core is None:
                 core = self._by_cases(formulas, lemmas, cases)
         if core is not None:
             return core
 
         first = [
-            _Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
-            _Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
-            *_with_terms(_Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)),
+            Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
+            Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
+            *_with_terms(Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)),
         ]
         core = self._first_core(formulas, first)
         if core is not None:
@@ -95,10 +100,10 @@ class LemmaSelector:
         if relevant is None:
             return None
 
-        short = [_Attempt(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
+        short = [Attempt(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
         long = [
-            _Attempt(lemmas, use_mbqi=False, rlimit=LONG_RLIMIT),
-            _Attempt(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
+            Attempt(lemmas, use_mbqi=False, rlimit=LONG_RLIMIT),
+            Attempt(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
         ]
         # Short attempts are promising only if the small instance has ruled some lemmas out.
         if len(relevant) < len(lemmas):
@@ -108,8 +113,8 @@ class LemmaSelector:
     def refute_quickly(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute``, with two short attempts, for lemmas that are already selected."""
         attempts = [
-            _Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT, is_lazy=True),
-            _Attempt(lemmas, use_mbqi=True, rlimit=effort * EASY_RLIMIT),
+            Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT, is_lazy=True),
+            Attempt(lemmas, use_mbqi=True, rlimit=effort * EASY_RLIMIT),
         ]
         return self._first_core(formulas, attempts)
 
@@ -119,19 +124,19 @@ class LemmaSelector:
         Z3's simplifier orders operands by the ids of terms, which depend on all that the process has done before. So
         one attempt may succeed in one run and diverge in the next.
         """
-        attempts = [_Attempt(lemmas, use_mbqi, FIRST_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+        attempts = [Attempt(lemmas, use_mbqi, FIRST_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
         core = self.refute_quickly(formulas, lemmas)
         return self._first_core(formulas, attempts) if core is None else core
 
     def refute_selected(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
         """Like ``refute_quickly``, with further attempts that suit lemmas which claim that something exists."""
-        plain = _Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)
+        plain = Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)
         core = self._first_core(formulas, [plain, *_with_terms(plain)])
         return self.refute_quickly(formulas, lemmas, effort) if core is None else core
 
     def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
         """Like ``refute``, for formulas that name a further node for each node, which Z3 would follow too far."""
-        lazy = [_Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
+        lazy = [Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
         core = self._first_core(formulas, lazy)
         return self.refute(formulas, lemmas) if core is None else core
 
@@ -139,17 +144,17 @@ class LemmaSelector:
         """Return whether induction on the number of nodes proves ``lemma``."""
         if not claims_an_extreme(lemma.formula):
             return False
-        attempts = [_Attempt((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
+        attempts = [Attempt((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
         if z3.is_quantifier(lemma.formula):  # the whole lemma is the claim
-            attempts.append(_Attempt((), use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True))
+            attempts.append(Attempt((), use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True))
         return self._first_core(least_violation(lemma.closed), attempts) is not None
 
     def _by_cases(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], cases: Sequence[Term]) -> LemmaCore:
         used: set[Lemma] = set()
         attempts = [
-            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
-            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, seed=SEEDS[-1]),
-            _Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT, is_lazy=True),
+            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, seed=SEEDS[-1]),
+            Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT, is_lazy=True),
         ]
         for case in cases:
             core = self._first_core([*formulas, case], attempts)
@@ -162,18 +167,18 @@ class LemmaSelector:
     def _instance(self) -> SmallInstance:
         return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
 
-    def _first_core(self, formulas: Sequence[Term], attempts: Sequence[_Attempt]) -> LemmaCore:
-        for lemmas, use_mbqi, rlimit, seed, is_lazy, adds_terms in attempts:
-            flags = {f"lemma {k}": lemma for k, lemma in enumerate(lemmas)}
+    def _first_core(self, formulas: Sequence[Term], attempts: Sequence[Attempt]) -> LemmaCore:
+        for attempt in attempts:
+            flags = {f"lemma {k}": lemma for k, lemma in enumerate(attempt.lemmas)}
             premises = (_premise(name, lemma) for name, lemma in flags.items())
             query = and_(*self._rules.axioms, *formulas, *premises)
-            used = try_unsat_core(query, use_mbqi, rlimit, seed, [*flags], is_lazy, adds_terms=adds_terms)
+            used = try_unsat_core(query, attempt, [*flags])
             if used is not None:
                 return [flags[name] for name in used]
         return None
 
 
-def _with_terms(attempt: _Attempt) -> list[_Attempt]:
+def _with_terms(attempt: Attempt) -> list[Attempt]:
     """Return the attempt with further terms if a lemma names a node, such as the highest, and otherwise none."""
     names_a_node = any(not lemma.variables and claims_an_extreme(lemma.formula) for lemma in attempt.lemmas)
     return [attempt._replace(adds_terms=True)] if names_a_node else []
@@ -186,46 +191,29 @@ def _premise(flag: str, lemma: Lemma) -> Term:
 
 def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | None:
     """Return a subset of the flags ``names`` that contradicts the script ``text``, or None if Z3 finds none."""
-    short = [(use_mbqi, SHORT_RLIMIT, seed, False) for seed, use_mbqi in product(SEEDS, (False, True))]
-    lazy = [(False, SHORT_RLIMIT, seed, True) for seed in SEEDS]
-    first = [(False, EASY_RLIMIT, SEEDS[0], False), lazy[0]]
-    long = (False, LONG_RLIMIT, SEEDS[0], False)
-    plain = [*first, *short[:2], *lazy[1:], long, *short[2:]]
-    attempts = [
-        partial(try_unsat_core, text, mbqi, rlimit, seed, names, is_lazy) for mbqi, rlimit, seed, is_lazy in plain
-    ]
-    attempts.insert(len(first), partial(try_unsat_core, text, False, SHORT_RLIMIT, SEEDS[0], names, adds_terms=True))
-    return next((core for attempt in attempts if (core := attempt()) is not None), None)
+    easy = Attempt((), use_mbqi=False, rlimit=EASY_RLIMIT)
+    short = [Attempt((), use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+    lazy = [Attempt((), False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS]
+    with_terms = Attempt((), use_mbqi=False, rlimit=SHORT_RLIMIT, adds_terms=True)
+    long = Attempt((), use_mbqi=False, rlimit=LONG_RLIMIT)
+    attempts = [easy, lazy[0], with_terms, *short[:2], *lazy[1:], long, *short[2:]]
+    return next((core for attempt in attempts if (core := try_unsat_core(text, attempt, names)) is not None), None)
 
 
-def try_unsat_core(
-    query: str | Term,
-    use_mbqi: bool,
-    rlimit: int,
-    seed: int,
-    names: Sequence[str],
-    is_lazy: bool = False,
-    *,
-    adds_terms: bool = False,
-) -> Sequence[str] | None:
-    """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence.
-
-    ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching. With ``is_lazy``, a term that
-    an instantiation has made leads to further ones only when all else is consistent. ``adds_terms``: see
-    ``with_ground_terms``.
-    """
+def try_unsat_core(query: str | Term, attempt: Attempt, names: Sequence[str] = ()) -> Sequence[str] | None:
+    """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence."""
     check_deadlines()
 
     _keep_freed_memory()
     # A solver ignores its own option of that name.
-    with global_parameter("smt.qi.eager_threshold", 1.0) if is_lazy else nullcontext():
+    with global_parameter("smt.qi.eager_threshold", 1.0) if attempt.is_lazy else nullcontext():
         context = new_context()
         solver = z3.SimpleSolver(ctx=context)
-        solver.set("smt.random_seed", seed)
-        solver.set("smt.mbqi", use_mbqi)
+        solver.set("smt.random_seed", attempt.seed)
+        solver.set("smt.mbqi", attempt.use_mbqi)
         solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
-        solver.set("rlimit", rlimit)
-        if adds_terms:
+        solver.set("rlimit", attempt.rlimit)
+        if attempt.adds_terms:
             parts = z3.parse_smt2_string(query, ctx=context) if isinstance(query, str) else [query.translate(context)]
             solver.add(with_ground_terms(z3.And(*parts, context)))
         elif isinstance(query, str):

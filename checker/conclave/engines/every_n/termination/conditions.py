@@ -235,8 +235,7 @@ class TerminationConditions:
         """
         vocabulary = self._rules.vocabulary
         node = vocabulary.node_kind
-        terms = [part for argument in step.arguments for part in constants_of(argument)]
-        for leaf, term in product(self._rules.identifiers, terms):
+        for leaf, term in product(self._rules.identifiers, step.parameters):
             if z3.is_int(term) and vocabulary.kinds[str(term)] is not node:
                 owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())(term)
                 yield owner, z3.Implies(leaf.value.contains(term), z3.And(node.contains(owner), leaf(owner) == term))
@@ -244,10 +243,9 @@ class TerminationConditions:
     def _no_local_decrease(self, step: GuardedTransition) -> Iterator[Term]:
         """Yield that no measure decreases at the step's own nodes. This spares the solver these instantiations."""
         arguments = [constants_of(argument) for argument in step.arguments]
-        terms = [part for parts in arguments for part in parts]
         kinds = self._rules.vocabulary.kinds
         node = self._rules.vocabulary.node_kind
-        nodes = [term for term in terms if kinds[str(term)] is node]
+        nodes = [term for term in step.parameters if kinds[str(term)] is node]
         nodes += [owner for owner, _ in self._owners(step)]
 
         for measure in self.measures:
@@ -269,7 +267,7 @@ class TerminationConditions:
         if rule.function is tick:
             return True
 
-        parameters = {str(part) for argument in step.arguments for part in constants_of(argument)}
+        parameters = {*map(str, step.parameters)}
         hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
         has_no_havoc = all(str(term) in parameters or _is_choice(term) for term in fresh_symbols(step.guard))
         return has_no_havoc and not hangs and self._accepts_head(rule, step)

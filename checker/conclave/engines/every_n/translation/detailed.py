@@ -13,15 +13,14 @@ from conclave.engines.every_n.translation.formulas import symbols_in
 from conclave.engines.every_n.translation.history import link_history
 from conclave.engines.every_n.translation.initial_sets import with_initial_sets
 from conclave.engines.every_n.translation.quorums import intervals_in, symbols_of
-from conclave.engines.every_n.translation.records import constants_of
 from conclave.engines.every_n.translation.signature import Leaf, N, as_bool
 from conclave.engines.every_n.translation.tallies import Tally, TallyUpdate, strides
-from conclave.engines.every_n.translation.term_views import subviews
+from conclave.engines.every_n.translation.term_views import ORDERS, subviews
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules, translate_rules
 from conclave.engines.every_n.translation.vocabulary import Detail
 from conclave.language.model import Model
 
-_COMPARISONS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE, z3.Z3_OP_EQ)
+_COMPARISONS = (*ORDERS, z3.Z3_OP_EQ)
 
 
 def translate_in_detail(model: Model, plain: TranslatedRules) -> TranslatedRules:
@@ -83,9 +82,7 @@ def with_tallies(rules: TranslatedRules) -> TranslatedRules:
     leaves = {**rules.leaves, **{leaf.name: leaf for tally in tallies for leaf in (tally.members, tally.size)}}
 
     def instrument(step: GuardedTransition) -> GuardedTransition:
-        constants = [part for argument in step.arguments for part in constants_of(argument)]
-        kinds = [vocabulary.kinds[str(part)] for part in constants]
-        nodes = [part for part, kind in zip(constants, kinds, strict=True) if kind is vocabulary.node_kind]
+        nodes = [part for part in step.parameters if vocabulary.kinds[str(part)] is vocabulary.node_kind]
         tests = [test for test in vocabulary.voter_tests if symbols_of(test.outcome) <= symbols_of(step.mentioned)]
         for tally in tallies:
             own_tests = [test for test in tests if tally.number.name in symbols_of(test.condition)]

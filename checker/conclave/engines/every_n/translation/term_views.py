@@ -9,6 +9,9 @@ import z3
 
 from conclave.engines.every_n.translation.signature import Term
 
+ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
+"""The operators that compare numbers by size."""
+
 MAX_VIEWS = 50_000
 """Views keep their terms alive, so all are forgotten when there are more than this."""
 

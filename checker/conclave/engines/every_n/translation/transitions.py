@@ -132,6 +132,11 @@ class GuardedTransition:
             self._preconditions[key] = formula, self._precondition(formula)  # without the formula, Z3 reuses its id
         return self._preconditions[key][1]
 
+    @property
+    def parameters(self) -> list[Term]:
+        """The constants that the arguments consist of."""
+        return [constant for argument in self.arguments for constant in constants_of(argument)]
+
     @cached_property
     def mentioned(self) -> Term:
         """A formula whose only purpose is to contain all terms that the rule evaluates."""
@@ -149,7 +154,7 @@ class GuardedTransition:
     @cached_property
     def cases(self) -> list[Term]:
         """A case for each value of the first enumeration among the arguments, such as the kind of a message."""
-        for constant in (part for argument in self.arguments for part in constants_of(argument)):
+        for constant in self.parameters:
             if isinstance(constant, z3.DatatypeRef):
                 return [constant == member for member in signature.member_terms(constant.sort())]
         return []

@@ -4,13 +4,12 @@ from collections.abc import Iterator, Sequence
 
 import z3
 
+from conclave.engines.every_n.guessing.atoms import is_of_environment
 from conclave.engines.every_n.guessing.predicates import Predicates
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.wording import Wording
 from conclave.engines.every_n.translation.signature import NIL, ScalarKind, Term
-from conclave.engines.every_n.translation.term_views import name_of, subviews
-
-_ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
+from conclave.engines.every_n.translation.term_views import ORDERS, name_of, subviews
 
 
 class Extremes:
@@ -29,7 +28,7 @@ class Extremes:
 
     def groups(self, formula: Term) -> list[list[Lemma]]:
         """Return further lemmas, in groups to be tried together. A number matters if ``formula`` orders its entries."""
-        comparisons = (view for view in subviews(formula) if view.operator in _ORDERS)
+        comparisons = (view for view in subviews(formula) if view.operator in ORDERS)
         ordered = {view.parts[0].name for view in comparisons if view.parts[0].name == view.parts[1].name}
         return [
             *([lemma] for name, lemmas in self._of_numbers.items() if name in ordered for lemma in lemmas),
@@ -51,7 +50,7 @@ class Extremes:
         predicates = self._predicates
         states = []
         for entry, kind in predicates.entries(self._x):
-            if not predicates.is_built_in(predicates.rules.leaves[entry.decl().name()]):
+            if not is_of_environment(predicates.vocabulary, predicates.rules.leaves[entry.decl().name()]):
                 tests = list(predicates.states_of(entry, kind))
                 states += tests if tests[1:] else [*tests, *map(z3.Not, tests)]
         for word, beats in self._orders.items():
