@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import re
-from itertools import accumulate
 from random import Random
 
 import pytest
 
 from conclave import check
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.sizes import growth_text
 from conclave.checking.sizes.growth_text import advice_on
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.persistence import Persistence
 from conclave.language.data.sizes import resized
 from conclave.semantics.requests.request import Request
-from tests.random_cases import large, some
+from tests.random_cases import some
 from tests.random_models import RandomModel
 
 TEMPLATE = """
@@ -53,16 +51,16 @@ def model_class(declaration: str, statement: str, levels: int = 2):
     return RandomModel(source, ()).model_class
 
 
-def advice(model, states: int = 30_000) -> tuple[str, int]:
-    """Return the advice for a search that is stopped early, and the number of states that it found."""
+def advice(model, states: int = 30_000) -> str:
+    """Return the advice for a search that is stopped early."""
     exploration = explore(Request(model, max_states=states))
     assert not exploration.is_over
-    return advice_on(exploration, "give more"), exploration.search.states
+    return advice_on(exploration, "give more")
 
 
 @pytest.mark.parametrize(("declaration", "statement", "sizes"), GROWING)
 def test_a_growing_variable_is_named_first(declaration: str, statement: str, sizes: dict) -> None:
-    text, _ = advice(resized(model_class(declaration, statement)(), sizes))
+    text = advice(resized(model_class(declaration, statement)(), sizes))
     assert f"states are in {declaration.split()[0]} (" in text
 
 
@@ -70,15 +68,15 @@ def test_a_growing_variable_is_named_first(declaration: str, statement: str, siz
 def test_the_variables_with_the_most_values_are_named(seed: int) -> None:
     size = Random(seed).randrange(12, 30)
     statement = f"self.wide[i] = (self.wide[i] + 1) % {size}"
-    text, reached = advice(model_class(f"wide = Var(Map(Node, Range({size})))", statement)(n=6), 400_000)
+    text = advice(model_class(f"wide = Var(Map(Node, Range({size})))", statement)(n=6), 400_000)
     assert re.search(r"states are in wide \(\d+\), level", text) and "give more" in text
-    # Counters make the levels grow polynomially, the worst case for the forecast: it misses by an order of magnitude.
-    assert (2 * size) ** int(re.search(r"try n=(\d)", text)[1]) < 15 * reached
 
 
 def test_the_reason_for_unknown_has_the_advice() -> None:
     run = check(find_model("bully"), n=4, crashes=1, properties="uniqueness", engine="explorer", memory="20M")
-    assert re.search(r"^out of memory .* are in net .* try n=3", run.verdict("uniqueness").reason)
+    assert re.search(
+        r"^out of memory .* are in net .* give n=3.*, which has an answer", run.verdict("uniqueness").reason
+    )
 
 
 @pytest.mark.full
@@ -86,14 +84,5 @@ def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
     request = Request(find_model("bully")(n=5), memory=16 << 20, threads=1, max_states=1_000_000)
     exploration = explore(request, persistence=Persistence(tmp_path, None))
     assert exploration.search.on_disk
-    assert re.search(r"are in net .*; give more, or try n=3", advice_on(exploration, "give more"))
+    assert re.search(r"are in net .*; give more, or choose smaller parameters", advice_on(exploration, "give more"))
     exploration.persistent.close(False)
-
-
-@pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), large("lamport", 6, 3), ("chang-roberts", 6, 5)])
-@pytest.mark.middle
-def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int, largest: int) -> None:
-    """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
-    exploration = explore(Request(find_model(name)(n=n), max_states=200_000))
-    totals = [total for total in accumulate(exploration.search.level_sizes) if total < 200_000]
-    assert growth_text._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")

@@ -1,26 +1,22 @@
 """Explains unbounded growth: what grows, through which steps, and which line would bound it.
 
-If a search did not finish and no such steps are known, a sample of its states shows what to try next.
+If a search did not finish and no such steps are known, a sample of its states shows which variables are large.
 """
 
 from __future__ import annotations
 
 import ast
-import math
 import re
 from collections.abc import Collection, Iterable, Sequence
-from contextlib import suppress
 from itertools import accumulate
 from random import Random
 from typing import TYPE_CHECKING
 
-from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.checking.asking.unknown import SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model, RuleAction, State
-from conclave.language.parameter_text import instantiate
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
@@ -28,8 +24,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.forecast import Forecast
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.pumping import Pump
@@ -44,10 +38,6 @@ ELEMENT_PREFIX = "an element of "
 _MAX_SAMPLE = 80
 _MAX_SAMPLED_CELLS = 4_000
 """Limits on the sample of one level: in states, and in cells, which determine the time."""
-_FORECAST_MARGIN = 16
-"""Factor on the forecast number of states, which tends to be low."""
-_USUAL_N = 3
-"""The fewest nodes to suggest, unless the model has no more. Two nodes show few bugs."""
 _MAX_LISTED_STEPS = 8
 _LAST_STEPS = 6
 """Of a run that is too long to list, this many steps are named."""
@@ -170,8 +160,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
         return [system.decode(exploration.native.unpack(search.state(number))) for number in numbers]
 
     states = [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
-    remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
-    return f"{most_varied(model, states)}; {remedy}"
+    return f"{most_varied(model, states)}; {more}{SMALLER}"
 
 
 def most_varied(model: Model, states: Sequence[State], ignored: Collection[str] = ()) -> str:
@@ -179,36 +168,3 @@ def most_varied(model: Model, states: Sequence[State], ignored: Collection[str] 
     counts = {one.label: len({state[one.number] for state in states}) for one in shown}
     largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
     return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}"
-
-
-def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
-    """Suggest the largest valid smaller ``n`` whose states would probably all have been explored.
-
-    The logarithm of the number of states is assumed to grow like ``n``, or with links like ``n ** 1.5``, which fits
-    most shipped models. The search is called likely to end only if the first assumption suggests about the same.
-
-    totals: the number of states up to each complete level.
-    """
-    n = model.parameters.get("n")
-
-    forecast = Forecast()
-    for level in range(2, len(totals), len(totals) // 200 + 1):  # fine ticks have thousands of levels
-        for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
-            low, middle, high = totals[level - 2 : level + 1]
-            expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
-            forecast.record(Progress(title="", states=found, depth=level, frontier=found - expanded))
-
-    if not isinstance(n, int) or not forecast.states:
-        return SMALLER
-    ratio = math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states)
-    exponent = 1.5 if model.networks else 1
-    fitting = int(n * ratio ** (1 / exponent))
-
-    given = {name: model.parameters[name] for name in model.__given__}
-    for smaller in range(min(max(fitting, _USUAL_N), n - 1), 1, -1):
-        with suppress(UsageError, ModelMistake):
-            instantiate(type(model), {**given, "n": smaller})
-            if smaller <= min(fitting, round(n * ratio)):
-                return f"try n={smaller}, which is likely to end"
-            return f"try n={smaller}"
-    return SMALLER
