@@ -18,7 +18,7 @@ from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.log import asking
 from conclave.checking.asking.search import Check, answer
 from conclave.checking.asking.unknown import with_skipped_properties
-from conclave.checking.beyond.revision import beyond_horizon, start_first_walks, start_walks_with_counters
+from conclave.checking.beyond.revision import beyond_horizon, start_first_walks
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.decision import covered, decide
 from conclave.checking.evidence import Evidence
@@ -58,7 +58,7 @@ def plan_of(check: Check) -> Iterator[Question]:
         yield Question("second opinion", second_opinion)
 
     # Does a property that holds up to the horizon fail behind it?
-    yield Question("beyond the horizon", beyond_horizon, start_first_walks, start_walks_with_counters)
+    yield Question("beyond the horizon", beyond_horizon, start_first_walks)
 
     if has_clock(request.model):
         from conclave.checking.further.tied_outages import tied_outages

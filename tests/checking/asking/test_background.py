@@ -18,10 +18,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.models.raft import Raft
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
-from tests.checking.beyond.elections import election_blanks, generated_election
 from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
-from tests.generation.drawing import strategy_of
-from tests.generation.examples import batches, map_examples
 from tests.random_cases import middle
 
 
@@ -66,16 +63,6 @@ def test_walks_that_have_found_nothing_are_not_repeated(tmp_path, monkeypatch):
     assert len(here) == 1
     assert summary(model, ["claim"], may_fork=True) == expected
     assert len(here) == 1
-
-
-@batches(2, middle=12)
-def test_walks_beside_the_temporal_properties_change_no_verdict(seeds):
-    def compare(blanks):
-        model = generated_election(blanks, "Counter()", "")(n=2)
-        expected = summary(model, [], may_fork=False)
-        assert summary(model, [], may_fork=True) == expected
-
-    map_examples(compare, strategy_of(election_blanks), seeds=seeds)
 
 
 def test_the_unbounded_copy_is_not_searched_again(tmp_path):

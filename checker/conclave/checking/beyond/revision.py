@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -59,23 +58,9 @@ def start_first_walks(check: Check) -> None:
         return
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_within(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
-        _start_walks(request, check.background)
-
-
-def start_walks_with_counters(check: Check, of_states: Run) -> None:
-    """Take the walks beside the temporal properties. Only the states tell whether counters reach their spread."""
-    request = check.request
-    if not _may_look_beyond(request):
-        return
-    is_at_spread = not has_within(request.model) and any(map(_ends_at_horizon, of_states.verdicts))
-    if is_at_spread and request.selection.temporal and not of_states.violated:
-        _start_walks(replace(request, model=of_states.model), check.background)
-
-
-def _start_walks(request: Request, background: Background) -> None:
-    """Guess that every property will hold up to the horizon."""
-    sample = Sample(_testable(request), {}, is_brief=not has_within(request.model))
-    background.start(Job(walks_key(request.model, sample), request.model, partial(_first_walks, request, sample)))
+        # The guess is that every property will hold up to the horizon.
+        sample = Sample(_testable(request), {}, is_brief=False)
+        check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
 
 
 def _first_walks(request: Request, sample: Sample) -> WalkReport | None:
