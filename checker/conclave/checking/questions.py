@@ -24,7 +24,6 @@ from conclave.language.timeouts.rivals import rival_timing
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_waits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run
 
 FIRST_BUDGET = 1
@@ -37,19 +36,14 @@ _MAX_PREDICATES = 62
 
 @dataclass(frozen=True)
 class TimingQuestion:
-    """The ``configuration`` that the user has given, with ``budget`` early timeouts, for one engine."""
+    """The ``configuration`` that the user has given, with ``budget`` early timeouts."""
 
     configuration: Model
     budget: int
-    engine: str = EXPLORER
 
     @cached_property
     def model(self) -> Model:
         return with_early_timeouts(self.configuration, self.budget)
-
-    @property
-    def is_sample(self) -> bool:
-        return self.engine == SIMULATE
 
 
 def uses_zones(request: Request) -> bool:
@@ -103,11 +97,10 @@ def first_question(model: Model) -> Model:
 
 
 def further_questions(model: Model, is_bounded: bool = False) -> list[TimingQuestion]:
-    """Return the searches, each of which covers those after it, and then a sample of what they may leave out."""
+    """Return the searches, each of which covers those after it."""
     if is_bounded or not has_unstated_budget(model):
         return []
-    searches = [TimingQuestion(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
-    return [*searches, TimingQuestion(model, UNLIMITED, SIMULATE)]
+    return [TimingQuestion(model, budget) for budget in (UNLIMITED, *range(FALLBACK_BUDGET, FIRST_BUDGET, -1))]
 
 
 def starves_as_given(request: Request) -> bool:

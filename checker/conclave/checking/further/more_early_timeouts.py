@@ -130,10 +130,10 @@ class _Search:
         self._covered.update(dict.fromkeys(self._open, FIRST_BUDGET))
 
     def evidence(self) -> Iterator[Evidence]:
-        *questions, unlimited = further_questions(self._request.model)
+        unlimited, three, two = further_questions(self._request.model)
         limited = as_search(self._request)
         searches = {FIRST_BUDGET: self._first}
-        for question in self._worthwhile(*questions):
+        for question in self._worthwhile(unlimited, three, two):
             if any(found.interrupted for found in searches.values()):
                 break
             searches[question.budget] = search(self._explore, self._request_for(question, limited, self._open))

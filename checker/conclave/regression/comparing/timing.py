@@ -48,7 +48,7 @@ def further_difference(
         return BehaviorDifference(), ""
 
     with suppress(GaveUp, MemoryError), interruptible(old.deadline):
-        for budget in [question.budget for question in questions if not question.is_sample]:
+        for budget in [question.budget for question in questions]:
             before = _if_it_fits(old, budget, in_old)
             after = before and _if_it_fits(new, budget, in_new)
             if before and after:
