@@ -243,7 +243,6 @@ class _Search:
         }
         self._state_properties = {prop.name for prop in states} - {NO_MODEL_ERROR.name}
         self._liveness: dict[str, LoopSearch] = {}
-        self._adopted: set[str] = set()
         for prop, formula in selection.temporal:
             if is_ctl(formula):
                 continue
@@ -278,7 +277,6 @@ class _Search:
                 if name in self._liveness and trace.loop_start is not None and len(walk.edges) == len(trace):
                     with suppress(ModelFault):
                         self._liveness[name].examine_trapped(walk, trace.loop_start)
-                    self._adopted.add(name)
 
     def run(self) -> None:
         """Give each turn to the search that has spent the least. None stands for the random walks."""
@@ -423,12 +421,8 @@ class _Search:
         liveness = self._liveness.get(verdict.property)
         if liveness is None or liveness.found is None:
             return verdict
-        improvements = [liveness.avoid_faults, liveness.shorten, liveness.delete_steps]
-        if verdict.property in self._adopted:  # Random walks rarely find a shorter loop than the explorer's.
-            improvements = [liveness.delete_steps]
-        for improve in improvements:
-            improve()
-            work.steps = _REPORT_WORK
+        liveness.delete_steps()
+        work.steps = _REPORT_WORK
         revised = findings.of_loop(liveness.found)
         work.steps = _REPORT_WORK
         has_loop = revised.beyond and revised.trace and revised.trace.loop_start not in (None, len(revised.trace))

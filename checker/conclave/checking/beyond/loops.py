@@ -7,7 +7,6 @@ growing numbers and histories. ``examine`` tests that the candidate violates the
 without a proof makes the verdict *unknown*.
 """
 
-from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from random import Random
@@ -41,9 +40,7 @@ _REPLAY_WORK = 20
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
 """The random steps before a schedule. Without them, only loops near an initial state are found."""
 
-# These decide no verdict. With less, a loop keeps needless steps or faults, or lacks the note that runs can leave it.
-_SHORTENING_WALKS = 30
-_FAULTLESS_WALKS = 100
+# These decide no verdict. With less, a loop lacks the note that runs can leave it.
 _ESCAPE_WALKS = 30
 _ESCAPE_STEPS = 50
 
@@ -93,7 +90,7 @@ class LoopSearch:
     def is_done(self) -> bool:
         return self.found is not None and self.found.rounds is None
 
-    def attempt(self, walk: Walk, has_prefix: bool = True) -> None:
+    def attempt(self, walk: Walk) -> None:
         """Extend a walk that avoids the formula's goals, and examine its loops."""
         stepper = self._stepper
         random = self._random
@@ -102,7 +99,7 @@ class LoopSearch:
         avoided = random.choice((never, _about_states((*obligation.met, *obligation.goals))))
         is_lockstep = self._attempts % 4 == 0
         self._attempts += 1
-        if has_prefix and self._attempts > 1:
+        if self._attempts > 1:
             Scheduler(stepper, random, never).wander(walk, random.choice(_PREFIX_LENGTHS))
 
         ends = [len(walk.edges)]
@@ -117,18 +114,6 @@ class LoopSearch:
                 return
             ends.append(end)
 
-    def shorten(self) -> None:
-        """Look for a shorter loop, in the walk that was found and in a few others."""
-        assert self.found is not None
-        with suppress(OutOfWork, ModelFault):
-            searched = None
-            for _ in range(_SHORTENING_WALKS):
-                walk = self.found.walk
-                if self.found is not searched:
-                    any(self.examine(walk.prefix(end), start) for start, end in self._returns(walk))
-                    searched = self.found
-                self.attempt(walk.prefix(0), has_prefix=False)
-
     def delete_steps(self) -> None:
         """Delete faults and other steps from a proved loop. Each smaller loop gets a proof of its own."""
         if self.found is not None and self.is_done:
@@ -139,22 +124,8 @@ class LoopSearch:
         assert run.loop_start is not None
         return run if self.examine(run.walk, run.loop_start) else None
 
-    def avoid_faults(self) -> None:
-        """Search again without faults, if the proved loop has any."""
-        with suppress(OutOfWork, ModelFault), self._stepper.without_faults():
-            for _ in range(_FAULTLESS_WALKS):
-                if self.found is None or not self.is_done or not self.found.walk.faults:
-                    return
-                self.attempt(self.found.walk.prefix(0))
-
     def _would_improve(self, walk: Walk) -> bool:
         return self.found is None or not self.is_done or walk.cost < self.found.walk.cost
-
-    def _returns(self, walk: Walk) -> Iterator[tuple[int, int]]:
-        outlines = [self._stepper.outline(vertex) for vertex in walk.vertices[:-1]]
-        return (
-            (start, end) for end, outline in enumerate(outlines) for start in range(end) if outlines[start] == outline
-        )
 
     def can_escape(self, loop: Loop) -> bool:
         """Return whether some run without faults leads from the loop to a goal that the loop misses."""

@@ -212,15 +212,6 @@ class Stepper:
             self.work.spend(LOOK_UP * len(links))
             yield from (Action(rule, link, choices) for link in links)
 
-    @contextmanager
-    def without_faults(self) -> Iterator[None]:
-        actions = self.actions
-        self.actions = [action for action in actions if action.rule.kind is not RuleKind.FAULT]
-        try:
-            yield
-        finally:
-            self.actions = actions
-
     def vertex(self, state: State) -> Vertex:
         return self._vertices.setdefault(state, Vertex(state))
 
