@@ -15,7 +15,6 @@ from conclave.base.deadline import check_deadlines
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
 from conclave.engines.liveness.graph.scc import find_sccs
 from conclave.engines.search.memory.allocation import reserve
-from conclave.engines.zones.clocks import Slot
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.kernels_search import Zone
@@ -58,14 +57,6 @@ class ZoneGraph:
 
     def enabling(self, labels: BoolArray) -> BoolArray:
         return self.graph.origins(self.graph.labeled(labels))
-
-    def latest(self, slot: Slot) -> Int64Array:
-        """Return the highest value of the oldest clock of a slot in each zone, or 0 if it has none."""
-        space = self.space
-        place = space.column(Location.first, self.locations) + space.automaton.clocks.slots.index(slot)
-        first = space.read(place, np.uint8)
-        row = first * (first < space.read(place + 1, np.uint8)) * space.column(Location.clocks, self.locations)
-        return space.read(self.zones + Zone.bytes + 4 * row, np.int32).astype(np.int64)
 
     def values(self, conditions: Sequence[Expr]) -> list[BoolArray]:
         missing = [condition for condition in dict.fromkeys(conditions) if condition not in self._values]

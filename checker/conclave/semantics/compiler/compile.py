@@ -812,7 +812,6 @@ class Compiler:
             shifts=context.shifts,
             raw_updates=raw_updates,
             log=context.log,
-            conditions=tuple(context.guards),
         )
 
 

@@ -134,8 +134,6 @@ class Instance(LabeledStep):
     raw_updates: Mapping[int, Expr] | None = None
     """The updates before normalization, if it may change them. The system's ``Normalizer`` yields ``updates``."""
     log: ExecutionLog = field(default=(), compare=False)
-    conditions: tuple[Expr, ...] = field(default=(), compare=False)
-    """Those of the method's own ``when``, and their paths. Unlike ``guard``, they do not include any bounds."""
     untimed: "Instance | None" = field(default=None, compare=False)
     """For a timeout that expires on time or together with another, the step as its method defines it."""
 
