@@ -15,8 +15,8 @@ from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cache, partial
-from itertools import compress, count, groupby, islice, takewhile
+from functools import partial
+from itertools import compress, groupby, islice, takewhile
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
@@ -59,7 +59,6 @@ from conclave.semantics.compiler.known_bits import KnownBitsTerms
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
 from conclave.semantics.compiler.packing import unpack
-from conclave.semantics.compiler.pruning import Pruner
 from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
 from conclave.semantics.compiler.symbolic_values import NOTHING, SelfReference, Value
 from conclave.semantics.compiler.timed_steps import TimedSteps, UntimedCutOff
@@ -69,7 +68,6 @@ from conclave.semantics.compiler.typed_values import (
     constant,
     from_plain,
     truth,
-    typed_leaves,
 )
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
@@ -79,7 +77,7 @@ from conclave.semantics.results.model_properties import step_and_reachability_pr
 from conclave.semantics.traces.starved_timeouts import must_expire, timeout_runs
 from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.transitions.execution_log import RuleExecution
-from conclave.semantics.transitions.expr import Expr, Sort, Terms
+from conclave.semantics.transitions.expr import Expr, Terms
 from conclave.semantics.transitions.system import CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
 
 _MAX_POSSIBLE_ELEMENTS = 12
@@ -241,7 +239,6 @@ class Compiler:
         worklist = OrderedDict.fromkeys(range(len(candidates)))
         # Normalizing reads nearly every constant, so it is deferred.
         unfinished: OrderedDict[int, _Execution] = OrderedDict()
-        pruner = self._pruner(candidates)
         counts = Counter(candidate.rule for candidate in candidates)
         meter = self.cells.meter
         meter.waiting = lambda: (candidates[k].rule for k in worklist)
@@ -258,12 +255,7 @@ class Compiler:
                 meter.begin(candidates[k].rule)
                 if self._on_rule is not None:
                     self._on_rule(self.model.rules[candidates[k].rule], counts[candidates[k].rule])
-                disabling = pruner.disabling_cells(k)
-                if disabling is None:
-                    execution, used = self._execute(candidates[k])
-                else:
-                    execution = None
-                    used = disabling
+                execution, used = self._execute(candidates[k])
                 changed = None if execution is None else self._surely_changed(execution)
             else:
                 k, execution = unfinished.popitem(last=False)
@@ -285,7 +277,6 @@ class Compiler:
                 dependents[number].add(k)
             for number in changed:  # immediately, so that later candidates do not rely on them
                 self.constants.pop(number, None)
-                pruner.invalidate(number)
                 worklist.update(dict.fromkeys(sorted(dependents.pop(number, ()))))
 
         meter.begin(None)
@@ -343,42 +334,6 @@ class Compiler:
                 if possible[number].bit_count() > _MAX_POSSIBLE_ELEMENTS:
                     del possible[number]  # widening: a dense set is not worth further rounds
         return refuted
-
-    def _pruner(self, candidates: Sequence[Candidate]) -> Pruner:
-        @cache
-        def scratch() -> Compiler:
-            """Return a compiler with the same assumptions, so that the unknowns stay out of this one's caches."""
-            compiler = Compiler(with_own_warnings(self.model), self.terms.anew(), meter=self.cells.meter)
-            compiler.cells.constants = self.constants
-            compiler.cells.possible_bits = self.cells.possible_bits
-            return compiler
-
-        pruner = Pruner(lambda rule, prefix: scratch()._execute_group(rule, prefix))
-        if self._for_search:
-            for rule, numbered in groupby(enumerate(candidates), lambda pair: pair[1].rule):
-                if rule not in self._from_bags and rule not in self._from_sets:
-                    pruner.add_rule(rule, self.model.rules[rule], {k: candidate.arguments for k, candidate in numbered})
-        return pruner
-
-    def _execute_group(self, rule: int, prefix: tuple[int, ...]) -> set[int] | None:
-        """Execute a rule with unknowns for the leaves of its arguments after ``prefix``. See ``Pruner``."""
-        terms = self.terms
-        positions = count()
-        values = []
-        for parameter in self.model.rules[rule].parameters:
-            declared: Any = parameter.type.leaves
-            leaves = [
-                terms.int(prefix[k]) if k < len(prefix) else terms.cell(-3 - k, leaf.low, leaf.high, Sort.INT)
-                for leaf, k in zip(declared, positions, strict=False)
-            ]
-            values.append(Value(parameter.type, tuple(typed_leaves(terms, parameter.type, leaves))))
-        try:
-            context = self._execute_rule(Candidate(rule, ()), False, values).context
-        except ModelMistake:  # it may need a constant argument
-            return None
-
-        outcomes = context.enabled, context.error(), *context.horizon.values()
-        return context.used if all(outcome is terms.false for outcome in outcomes) else None
 
     def _check_sample(self, candidates: Sequence[Candidate], properties: list[Property]) -> None:
         """Raise a mistake that a few instances of each rule, or the properties, reveal.
@@ -713,20 +668,18 @@ class Compiler:
         may_shift = {variable.name for variable in model.counting} - model.networks.keys()
         return None if any(self.cells.cells[number].variable in may_shift for number in changed) else changed
 
-    def _execute_rule(self, candidate: Candidate, defer_range_checks: bool, values: Sequence[Value] = ()) -> _Execution:
+    def _execute_rule(self, candidate: Candidate, defer_range_checks: bool) -> _Execution:
         rule = self.model.rules[candidate.rule]
         context = Context(self.cells, writable=True, defer_range_checks=defer_range_checks)
         evaluator = self._evaluator(context)
         terms = self.terms
-        is_group = bool(values)
-        values = values or [constant(terms, a.type, a.value) for a in candidate.arguments]
+        values = [constant(terms, a.type, a.value) for a in candidate.arguments]
         message_code: Expr | None = None
         accesses: AccessLog = []
         try:
             if self._clocked is not None:
-                self._clocked.begin(context, rule, None if is_group else candidate.arguments)
-            if not is_group:
-                partial_sends.begin_step(evaluator, rule, candidate.arguments)
+                self._clocked.begin(context, rule, candidate.arguments)
+            partial_sends.begin_step(evaluator, rule, candidate.arguments)
             if rule.is_delivery_optional:
                 link = link_cells(self.model, self.cells, candidate)[candidate.slot or 0 :]
                 context.guard(context.current(link[0]))
@@ -767,9 +720,8 @@ class Compiler:
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
         context.accesses = []
-        if not is_group:
-            self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
-        if self._clocked is not None and not is_group:
+        self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
+        if self._clocked is not None:
             self._clocked.end(context, rule, candidate.arguments, message_code, candidate)
         context.finish()
         evaluator.count_work()
