@@ -15,7 +15,7 @@ from conclave.engines.every_n.guessing.families import Family
 from conclave.engines.every_n.guessing.hitting_sets import AtomSet, HittingSets, TruthTable
 from conclave.engines.every_n.guessing.rows import Row, States
 from conclave.engines.every_n.guessing.scopes import Scope
-from conclave.engines.every_n.guessing.simulation import Sample, Simulation
+from conclave.engines.every_n.guessing.simulation import Sample
 from conclave.engines.every_n.invariants.lemmas import Lemma, Literal
 
 # These limits trade time for the chance of a proof. ``python -m benchmarks.elections`` measures both.
@@ -29,9 +29,6 @@ With fewer, the best clause is more often among those that are never compared.
 
 PER_SCOPE = 3
 """Number of clauses that a scope supplies at once. More need fewer counterexamples, but enlarge each later query."""
-
-REFUTING_RUNS = 60
-"""Number of short runs that try to refute one candidate. A false one that survives uses up counterexamples."""
 
 
 class _Clause(NamedTuple):
@@ -86,18 +83,6 @@ class Candidates:
             table.add(states.truths(scope))
         offered = self._lemmas.items()
         return [lemma for (scope, atoms, truths), lemma in offered if self._tables[scope].has_row_with(atoms, truths)]
-
-    def refuting_states(self, lemma: Lemma, simulation: Simulation) -> list[Sample]:
-        """Search for reachable states that refute a candidate, by runs from those that nearly do."""
-        clause = next((clause for clause, other in self._lemmas.items() if other is lemma), None)
-        if clause is None:
-            return []
-        _, *near = self._samples[0].nearly_with(*clause)
-        states = simulation.states_after([group for group in near if group], REFUTING_RUNS)
-        if not states:
-            return []
-        refuting, *_ = States(self._rules, states).nearly_with(*clause)
-        return refuting[:MAX_ROWS]
 
     def _table(self, scope: Scope) -> TruthTable:
         if scope not in self._tables:

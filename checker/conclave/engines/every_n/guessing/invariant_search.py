@@ -60,9 +60,6 @@ A higher value delays the draft ``lend``. With terms, all guesses fail that hold
 samples may lack. ``test_lemmas_over_history_variables_are_inferred`` takes far longer if the search pauses before that.
 """
 
-UNTESTED = 20
-"""After this many counterexamples, a guess is tested on further runs. Easy proofs end sooner, and save that time."""
-
 MAX_PER_GUESS = 12
 """A guess is dropped after this many counterexamples for one step. A false one would otherwise use up all of them."""
 
@@ -118,7 +115,7 @@ def search_about_rules(
     if is_refuted or isinstance(by_votes, dict):
         return by_votes
 
-    by_rules = InvariantSearch(given, about_rules(rules, goal.formula, samples), samples, simulation).run(MAX_FAILURES)
+    by_rules = InvariantSearch(given, about_rules(rules, goal.formula, samples), samples).run(MAX_FAILURES)
     if votes is None or isinstance(by_rules, dict):
         return by_rules
 
@@ -138,18 +135,14 @@ class _BadGuess(Exception):
 
 
 class InvariantSearch:
-    """The search for one proof. ``given`` has the goal, and then the stated lemmas. ``simulation`` tests guesses."""
+    """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
 
-    def __init__(
-        self, given: Sequence[Lemma], family: Family, samples: States, simulation: Simulation | None = None
-    ) -> None:
+    def __init__(self, given: Sequence[Lemma], family: Family, samples: States) -> None:
         self._rules = rules = samples.rules
         self._given = given
-        self._simulation = simulation
         self._candidates = Candidates(family, samples)
         self._search = LemmaSearch(rules, self._candidates, MAX_COUNTEREXAMPLES)
         self._search.assume([*given, *family.evident])
-        self._tested: set[Lemma] = set()
 
         self._selector = LemmaSelector(rules)
         self._instance = cache(partial(SamplingInstance, rules))
@@ -205,17 +198,8 @@ class InvariantSearch:
     def _check_prospects(self, lemma: Lemma, counterexamples: int) -> None:
         if self._candidates.effort > MAX_EFFORT:
             raise TooHard
-        if lemma not in self._given and (self._is_refuted(lemma) or counterexamples > MAX_PER_GUESS):
+        if lemma not in self._given and counterexamples > MAX_PER_GUESS:
             raise _BadGuess
-
-    def _is_refuted(self, lemma: Lemma) -> bool:
-        """Test a guess on further runs, once. If they refute it, drop all that they refute."""
-        if self._simulation is None or self._search.counterexamples <= UNTESTED or lemma in self._tested:
-            return False
-        self._tested.add(lemma)
-        states = self._candidates.refuting_states(lemma, self._simulation)
-        self.admit(states)
-        return bool(states)
 
     def _for_every_n(self, obligation: Obligation) -> Premises | None:
         """Prove an obligation. This is the one stage that the proof relies on: each result is a core from Z3."""

@@ -87,7 +87,6 @@ class States:
 
     def __init__(self, rules: TranslatedRules, samples: Sequence[Sample]) -> None:
         self.rules = rules
-        self.samples = samples
         self.count = len(samples)
         self.constants = {name: np.array([s.constants[name] for s in samples]) for name in samples[0].constants}
         self.entries = {
@@ -110,16 +109,6 @@ class States:
         """Return a line for each atom of a scope, with a column for each state and assignment."""
         rows = self._bind(scope)
         return rows.matrix(scope, rows.value)
-
-    def nearly_with(self, scope: Scope, atoms: Sequence[int], truths: Sequence[bool]) -> list[list[Sample]]:
-        """Return the states in which ``atoms`` have these ``truths``, then for each those in which only it differs."""
-        rows = self._bind(scope)
-        differs = np.zeros((len(atoms), len(rows.states)), np.bool_)
-        for k, (atom, truth) in enumerate(zip(atoms, truths, strict=True) if len(rows.states) else ()):
-            differs[k] = rows.value(view_of(scope.atoms[atom])) != truth
-        distance = differs.sum(axis=0)
-        groups = [distance == 0, *(line & (distance == 1) for line in differs)]
-        return [[self.samples[k] for k in np.unique(rows.states[group])] for group in groups]
 
     def rows(self, scope: Scope, cause: Cause | None) -> list[Row]:
         """Return the distinct rows of a scope. With a ``cause``, premises and usable atoms read only its entries."""

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, partial
-from itertools import accumulate, chain, cycle, islice, product
+from itertools import accumulate, chain, islice, product
 from operator import ne
 from random import Random
 from typing import Any, NamedTuple
@@ -39,7 +39,6 @@ NUMBERS = 10
 """Unbounded numbers stay below this limit."""
 
 STEPS_PER_NODE = 16
-SHORT_STEPS_PER_NODE = 4
 """A run has up to this many steps for each node."""
 
 MIN_LENGTH = 5
@@ -182,7 +181,7 @@ class Simulation:
         self._steps = [_CodedStep(step, model, coder, written) for step in rules.steps]
         self._first = _CodedStep(rules.initially, model, coder, [leaf for leaf in written if leaf in self._ghosts])
 
-    def states(self, nodes: int, count: int = 500) -> list[Sample]:
+    def states(self, nodes: int, count: int) -> list[Sample]:
         """Return about ``count`` states of further runs. There are none if the model rejects this number of nodes."""
         return [transition.after for transition in self.transitions(nodes, count)]
 
@@ -214,16 +213,6 @@ class Simulation:
             return function(state.tables, state.constants, instance.values(), oracle)
 
         return evaluate
-
-    def states_after(self, groups: Sequence[Sequence[Sample]], runs: int) -> list[Sample]:
-        """Return the states of short runs that begin in samples, equally often in those of each group."""
-        states = []
-        for group in islice(cycle(groups), runs):
-            constants, start = self._random.choice(group)
-            instance = self._instances[constants["n"]]
-            steps = islice(self._walk(instance, start), SHORT_STEPS_PER_NODE * instance.nodes)
-            states += [Sample(constants, tables) for _, tables in steps]
-        return states
 
     def satisfies(self, samples: Sequence[Sample], formula: Term) -> bool:
         """Return whether a closed formula holds in all ``samples``, for random havoc values."""

@@ -187,9 +187,7 @@ class SmallInstance:
         for k in range(quantifier.num_vars()):
             name = quantifier.var_name(k)
             sort = quantifier.var_sort(k)
-            yield self.values(
-                sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None
-            )
+            yield self.values(sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None)
 
     def values(self, sort: Any, kind: ScalarKind | None = None) -> list[Term]:
         """Return the values of a sort. Integers are nodes by default; an undeclared ``kind`` has all numbers in use."""
