@@ -45,8 +45,8 @@ def timed_election(seed, timeout, **given):
 
 
 def subject_of(entry):
-    """Walks are led by their properties, and a copy without faults has other rules. No other purpose counts."""
-    return entry.question if entry.engine == "random runs" or entry.question == "a loop without faults" else ""
+    """Walks are led by their properties. No other purpose counts."""
+    return entry.question if entry.engine == "random runs" else ""
 
 
 def outcomes(result):

@@ -10,7 +10,6 @@ from conclave.language.data.lifted_bounds import (
     LIFTED_LINE,
     SATURATED,
     WIDENED,
-    WITHOUT_FAULTS,
 )
 from conclave.language.timeouts.clock import EXTRA_STALL
 from conclave.language.timeouts.expansion import LASTING_FAULTS, ONLY_UNTIED
@@ -23,7 +22,6 @@ _BACKGROUND = "*"
 _MARKS = (
     SATURATED,
     LASTING_LEADER,
-    WITHOUT_FAULTS,
     IN_PLACE_OF_BOUNDS,
     LIFTED_LINE,
     LASTING_FAULTS,

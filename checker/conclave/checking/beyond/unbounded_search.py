@@ -1,13 +1,11 @@
 """Decides what holds up to the horizon on the copy without bounds, unless that has far more states."""
 
 from collections.abc import Collection, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from conclave.base.deadline import Cause, GaveUp
-from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.errors import ModelMistake
 from conclave.checking.asking.follow_up import follow_up
-from conclave.checking.asking.log import asking
 from conclave.checking.beyond.unbounded_copy import unbounded_copy
 from conclave.checking.evidence import (
     Evidence,
@@ -18,11 +16,7 @@ from conclave.checking.evidence import (
     Ran,
 )
 from conclave.checking.sizes.sizing import check_with_sizing
-from conclave.language.data.lifted_bounds import (
-    WITHOUT_FAULTS,
-)
-from conclave.language.data.sizes import resized, size_overrides
-from conclave.language.rules import RuleKind
+from conclave.language.data.sizes import size_overrides
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.forecast import Budget
@@ -103,27 +97,12 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
             and tying_timeouts(copy.rules)
         ):
             question = replace(question, prefers_zones=True)
-        found = _without_needless_faults(question, check_with_sizing(question, EXPLORER))
+        found = check_with_sizing(question, EXPLORER)
     except ModelMistake:
         return Unbounded()
     except GaveUp as problem:
         return Unbounded(is_interrupted=problem.cause is Cause.INTERRUPT, is_cut_short=True)
     return Unbounded(found, found.interrupted, found.lacked_resources)
-
-
-def _without_needless_faults(request: Request, run: Run) -> Run:
-    """Prefer loops without any fault. The shortest one often begins with a crash, as fewer nodes then take turns."""
-    lassos = {name: v.trace for name, v in run.violated.items() if v.trace and v.trace.loop_start is not None}
-    names = [name for name, trace in lassos.items() if any(step.rule.kind is RuleKind.FAULT for step in trace)]
-    if not names or run.interrupted:
-        return run
-
-    faultless = resized(run.model, {WITHOUT_FAULTS: 1})
-    with suppress(ModelMistake, UsageError, GaveUp), asking("a loop without faults"):  # a property may name a fault
-        other = check_with_sizing(replace(request, model=faultless, properties=names), EXPLORER)
-        verdicts = tuple(other.violated.get(verdict.property, verdict) for verdict in run.verdicts)
-        return replace(run, verdicts=verdicts, interrupted=other.interrupted)
-    return run
 
 
 def unbounded_evidence(result: Run, names: Collection[str], found: Unbounded) -> Iterator[Evidence]:

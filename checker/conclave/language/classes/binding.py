@@ -23,7 +23,6 @@ from conclave.language.data.counters import (
 )
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
-from conclave.language.data.lifted_bounds import WITHOUT_FAULTS
 from conclave.language.data.sizes import SIZES, Overflow, size_overrides
 from conclave.language.data.types import IntType, Type
 from conclave.language.diagnostics.arity import check_takes_model
@@ -37,7 +36,6 @@ from conclave.language.faults.party_cuts import cut_rules, cut_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
-from conclave.language.rules import RuleKind
 from conclave.language.timeouts.expansion import (
     LASTING_FAULTS,
     fairness_for_starvation,
@@ -231,8 +229,6 @@ def _bind_rules(model: BoundModel, initializers: _Initializers) -> None:
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
     vars(model)["rules"] = tuple(with_timing(model, rules))
-    if WITHOUT_FAULTS in size_overrides(model):
-        vars(model)["rules"] = tuple(rule for rule in model.rules if rule.kind is not RuleKind.FAULT)
     if LASTING_FAULTS in size_overrides(model):
         changes = fairness_for_starvation(model)
         vars(model)["rules"] = tuple(replace(r, fairness=changes.get(r.name, r.fairness)) for r in model.rules)
