@@ -75,8 +75,7 @@ def test_an_invariant_that_does_not_imply_the_property() -> None:
 @pytest.mark.parametrize("name", SAMPLES)
 def test_every_instance_has_a_name_of_its_own(name: str) -> None:
     encoding = Encoding(compile_model(SAMPLES[name], [Property("good", Scope.ALWAYS, lambda m: True)]))
-    goal = SafetyGoal(encoding, encoding.system.predicates[0], Scope.ALWAYS)
-    names = [instance_name(goal, instance) for instance in encoding.instances]
+    names = [instance_name(encoding, instance) for instance in encoding.instances]
     assert len(set(names)) == len(names)
     assert all(name.split("(")[0] in {rule.name for rule in encoding.system.rules} for name in names)
 

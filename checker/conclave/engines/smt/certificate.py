@@ -51,7 +51,7 @@ def invariant_script(goal: SafetyGoal, lemmas: Sequence[Term]) -> ProofScript:
     encoding = goal.encoding
     now = encoding.now
     after = encoding.vector("'")
-    steps = [instance_name(goal, instance) for instance in encoding.instances]
+    steps = step_names(encoding)
     return ProofScript([*_preamble(goal, lemmas, now, after)], script_obligations(steps, symbols(now), symbols(after)))
 
 
@@ -68,7 +68,7 @@ def _preamble(goal: SafetyGoal, lemmas: Sequence[Term], now: StateVector, after:
     yield "\n; what the model says"
     yield from definition("initial", [now], [encoding.initial])
     for instance in encoding.instances:
-        yield from definition(instance_name(goal, instance), [now, after], [encoding.relation(instance, after)])
+        yield from definition(instance_name(encoding, instance), [now, after], [encoding.relation(instance, after)])
 
     yield "\n; the property where it is asked, and no step is a fault of the model"
     yield from definition("good", [now], [z3.simplify(z3.Not(goal.bad))])
@@ -134,17 +134,13 @@ def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
         raise UsageError(f"the parameters in this certificate cannot be read: {error}") from None
 
 
-def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
-    """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
-    return _step_name(goal.encoding, instance)
-
-
 def step_names(encoding: Encoding) -> list[str]:
     """Return the names of all instances."""
-    return [_step_name(encoding, instance) for instance in encoding.instances]
+    return [instance_name(encoding, instance) for instance in encoding.instances]
 
 
-def _step_name(encoding: Encoding, instance: EncodedInstance) -> str:
+def instance_name(encoding: Encoding, instance: EncodedInstance) -> str:
+    """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
     step = instance.instance
     name = f"{encoding.system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
 
@@ -170,7 +166,7 @@ def obligations(goal: SafetyGoal, invariant: Term) -> list[tuple[str, Term]]:
     result = [("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:
         escapes = z3.And(invariant, encoding.relation(instance, after), z3.Not(primed))
-        result.append((f"consecution of {instance_name(goal, instance)}", escapes))
+        result.append((f"consecution of {instance_name(encoding, instance)}", escapes))
     return [*result, ("safety", z3.And(invariant, goal.bad))]
 
 

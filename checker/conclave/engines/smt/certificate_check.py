@@ -97,7 +97,7 @@ class _ModelComparison:
         for name, step in stored.steps.items():
             steps[_canonical_name(name)][0].append(self._translate(step))
         for instance in encoding.instances:
-            _, model_steps = steps[_canonical_name(instance_name(self._goal, instance))]
+            _, model_steps = steps[_canonical_name(instance_name(encoding, instance))]
             model_steps.append(encoding.relation(instance, self.after))
 
         inside = z3.And(self._translate(stored.invariant), self._typed, *self._fixed_after)
