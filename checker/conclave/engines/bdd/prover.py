@@ -9,6 +9,7 @@ rule out a proof of every open property.
 
 from __future__ import annotations
 
+import weakref
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum, auto
@@ -378,10 +379,13 @@ class BddProver:
         return results
 
     def _run_slice(self, task: _ScheduledAttempt) -> Iterator[Proved | Refuted]:
+        # The attempt keeps ``report``. In a cycle, its diagrams would wait for the collector, which ignores their size.
+        prover = weakref.proxy(self)
+
         def report() -> None:
-            started = [peer for peer in self._tasks if peer.attempt is not None]
+            started = [peer for peer in prover._tasks if peer.attempt is not None]
             has_sets = any(peer.has_sets for peer in started)
-            self._on_progress(has_sets, any(peer.is_compact for peer in started), self.nodes)
+            prover._on_progress(has_sets, any(peer.is_compact for peer in started), prover.nodes)
 
         if task.attempt is None or task.search is None:
             encoding = Encoding(task.subject.system, task.has_sets)
