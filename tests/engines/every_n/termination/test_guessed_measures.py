@@ -197,7 +197,7 @@ def test_a_mistake_that_needs_more_nodes_than_any_sample_is_not_proved() -> None
 
 def test_the_verdict_names_the_step_that_repeats() -> None:
     prover, conditions = endings_of(model_class(RETRY, "", "True")(), "rests")
-    with pytest.raises(NotProved, match="step time_out: it may repeat forever"):
+    with pytest.raises(NotProved, match="step time_out, which may repeat forever"):
         prover.guess("rests", conditions)
 
 

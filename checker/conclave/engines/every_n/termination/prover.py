@@ -150,8 +150,8 @@ class TerminationProver:
         """Say that no guessed measure ranks ``steps``. Deliveries are blamed only if nothing else is."""
         spontaneous = [rule.name for rule in self._model.rules if rule.name in steps and rule.network is None]
         problem = f"no guessed measure falls with step {' or '.join(spontaneous or steps)}"
-        reason = "it may repeat forever if timing, chance and the order of messages are ignored, as in a proof"
-        return f"{problem}: {reason}. Write a @measure, or use --engine explorer"
+        reason = "which may repeat forever, since a proof ignores timing, chance and the order of messages"
+        return f"{problem}, {reason}: write a @measure, or use --engine explorer"
 
     def obstacle_to_guessing(self) -> str | None:
         """Return what the model has that guessed measures and lemmas cannot speak of."""
