@@ -1,14 +1,17 @@
-"""Whatever the compiler gets wrong, no engine says "holds", and the message names the line."""
+"""Whatever the compiler gets wrong, no engine says "holds", and the message names the rule or property."""
+
+import re
 
 import pytest
 
 from conclave.checking.run_engine import run_engine
 from conclave.engines.audit import by_coverage, random_runs
-from conclave.engines.audit.discrepancy import AuditError
+from conclave.engines.audit.discrepancy import AuditError, property_discrepancy
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native import expressions
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.transitions.expr import Op
 from tests.engines.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
 from tests.generation.examples import batches, map_examples
@@ -40,7 +43,7 @@ def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_st
 ):
     sabotage.apply(monkeypatch)
     message = error_of(model_with(DEEP, sabotage.line), ["no model error"])
-    assert f"\n    {sabotage.line}\n" in message
+    assert re.search(r"py:21:5: .* in the (step|rule) act", message)
     assert f"ticks = {DEEP}" in message
 
 
@@ -51,7 +54,7 @@ def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatc
     sabotage.apply(monkeypatch)
     message = error_of(model_with(DEEP, predicate=sabotage.line), [name])
     assert "compiled:     True" in message
-    assert f"\n    return {sabotage.line}\n" in message
+    assert f".py:{35 if name == 'fine' else 43}:" in message
 
 
 @pytest.mark.parametrize("sabotage", some(OF_STEPS, 6), ids=str)
@@ -63,8 +66,16 @@ def test_the_same_models_pass_without_sabotage(sabotage):
 def test_the_message_shows_the_result_of_each_side(monkeypatch):
     OF_STEPS[0].apply(monkeypatch)
     lines = error_of(model_with(3, OF_STEPS[0].line), ["fine"]).splitlines()
-    assert lines[0].endswith(".py:25: the compiled model differs from Python in the step act(), so there is no verdict")
-    assert lines[3:5] == ["    Python:       x = 4", "    compiled:     x = 2"]
+    headline = "the compiled model differs from Python in the step act(), so there is no verdict"
+    assert lines[0].endswith(f".py:21:5: {headline}")
+    assert lines[2:4] == ["    Python:       x = 4", "    compiled:     x = 2"]
+
+
+@pytest.mark.parametrize("name", ["fine", "fine(0)"])
+def test_a_property_that_conclave_wraps_has_the_position_of_its_method(name):
+    model = model_with(3)
+    error = property_discrepancy(model, model.dump(), name, EveryStep(type(model).fine), False, "True")
+    assert ".py:35:5: " in str(error)
 
 
 def test_wrong_machine_code_is_caught(monkeypatch, coverage_alone):
@@ -80,7 +91,7 @@ def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
 def test_a_prover_is_audited_along_random_runs(engine, monkeypatch, long_runs):
     OF_STEPS[0].apply(monkeypatch)
-    assert OF_STEPS[0].line in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)
+    assert "in the step act()" in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])

@@ -8,6 +8,6 @@ differential testing on the very configuration that was checked. It tests a samp
   The branches come from ``semantics/compiler/branches.py`` and ``semantics/native/probes.py``.
 * ``random_runs.py`` serves the engines that list no states.
 * ``gaps.py`` compares runs with real numbers to their saturated forms.
-* ``discrepancy.py`` reports a difference, with its line in the model.
+* ``discrepancy.py`` reports a difference, with its rule or property.
 * ``unreached.py`` turns the same coverage into a note for the author.
 """

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Mapping
 
 from conclave.base.errors import Beyond, ModelFault
 from conclave.base.thresholds import threshold
-from conclave.engines.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
+from conclave.engines.audit.discrepancy import horizon_discrepancy, property_discrepancy, step_discrepancy
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -82,7 +82,8 @@ class StateComparison:
 
         expected = None if isinstance(python, ModelFault) else python
         if expected is not compiled:
-            raise predicate_discrepancy(self.system, state, predicate, python, compiled)
+            result = "model error" if compiled is None else str(compiled)
+            raise property_discrepancy(self.system.model, state, predicate.name, predicate.python, python, result)
 
     def _decode(self, cells: CellState, state: State, before: CellState) -> State:
         """Decode ``cells``, reusing the values of ``state`` for the variables whose cells are as in ``before``."""
