@@ -87,29 +87,6 @@ def test_a_number_that_grows_needs_no_edit(run, body):
 
 
 @pytest.mark.parametrize(
-    ("declared", "assigned", "claim"),
-    [
-        ("Var(int)", "x = 7", "x == 7"),
-        ("Var(int)", "x = self.n + 1", "x == 3"),
-        ("Map(Node, Bool)", "x[0] = True", "x[0] and not self.x[1]"),
-        ("Map(Node, Role)", "x[self.n - 1] = Role.BOSS", "x[0] == Role.IDLE and self.x[1] == Role.BOSS"),
-        ("Map(Node, Optional(Node))", "x[1] = 0", "x[0] is None and self.x[1] == 0"),
-        ("Map(Node, Range(2, 5))", "x[1] = 4", "x[0] == 2 and self.x[1] == 4"),
-    ],
-)
-def test_a_constructor_becomes_initial_values(run, declared, assigned, claim):
-    constructor = f"    def __init__(self):\n        super().__init__()\n        self.{assigned}\n"
-    source = (
-        f"{HEAD}class M(Model):\n    n = Param(2)\n    Node = Range(n)\n    x = {declared}\n{constructor}"
-        f"    @rule\n    def idle(self): pass\n    @invariant\n    def claim(self): return self.{claim}\n"
-    )
-    with pytest.raises(ModelMistake) as refused:
-        run(source)
-    initial = refused.value.remedy.removeprefix("remove __init__, and declare x with ")
-    assert run(source.replace(constructor, "").replace(declared, f"{declared[:-1]}, {initial})")).holds
-
-
-@pytest.mark.parametrize(
     ("name", "declared", "used"),
     [("values", "Range(3)", "max({})"), ("most", "Param(2)", "{}")],
 )

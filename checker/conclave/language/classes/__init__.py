@@ -9,6 +9,5 @@
 3. ``model_state.py`` lists the initial states, and holds the state that rules read and write through ``self``.
 
 ``bytecode.py`` and ``referenced_names.py`` find out what methods use, without their source. ``overriding.py`` warns of
-a method that replaces one of the environment by accident, and ``constructors.py`` suggests declarations in place of a
-constructor.
+a method that replaces one of the environment by accident.
 """

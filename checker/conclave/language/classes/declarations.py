@@ -22,6 +22,7 @@ from conclave.language.classes.overriding import declaration_position
 from conclave.language.compatibility.additions import resolve_additions
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.remedies import CONSTRUCTOR_REMEDY
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.faults.fault_bounds import budget_variables
 from conclave.language.network import Network
@@ -73,7 +74,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
         for name, value in vars(base).items():
             if is_withdrawn(cls, base, name):
                 continue
-            _reject_reserved_name(cls, base, name, reserved)
+            _reject_reserved_name(base, name, reserved)
 
             mark = mark_by_name(name)
             if name.startswith("__"):
@@ -128,17 +129,15 @@ def trailing_comma(member: object) -> ModelMistake | None:
     return None
 
 
-def _reject_reserved_name(cls: type, base: type, name: str, reserved: frozenset[str]) -> None:
+def _reject_reserved_name(base: type, name: str, reserved: frozenset[str]) -> None:
     """Raise ``ModelMistake`` if a member of ``base`` would replace a part of ``Model``."""
     value = vars(base)[name]
     if name in reserved:
         problem = f"{base.__name__}.{name}: this name belongs to Model"
         raise ModelMistake(problem, "choose another", declaration_position(value))
     if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
-        from conclave.language.classes.constructors import constructor_remedy
-
         problem = f"{base.__name__}.{name}: a model is set up by its declarations"
-        raise ModelMistake(problem, constructor_remedy(value, cls), declaration_position(value))
+        raise ModelMistake(problem, CONSTRUCTOR_REMEDY, declaration_position(value))
 
 
 @cache

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from conclave.base.errors import ModelMistake
 from conclave.base.syntax import statements_in
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.diagnostics.remedies import typed_parameters
+from conclave.language.diagnostics.remedies import CONSTRUCTOR_REMEDY, typed_parameters
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
@@ -53,9 +53,7 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
             remedy = f"write {_decorator_for(node, model)} above it, or remove it"
             if _INITIALIZER.fullmatch(node.name):
-                from conclave.language.classes.constructors import constructor_remedy
-
-                remedy = constructor_remedy(getattr(model, node.name), model)
+                remedy = CONSTRUCTOR_REMEDY
             yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
 
 
