@@ -229,22 +229,22 @@ def test_a_refusal_lists_all_obstacles(tmp_path, stage, engine):
     map_examples(lists_all, strategy_of(obstacles), seeds=range(first, first + 4))
 
 
-# A declaration with the type T, a statement that increases the number, and the name of the number.
+# A declaration with the type T, and a statement that increases the number.
 GROWING = [
-    ("y = Var(T)", "self.y += 1", "y"),
-    ("y = Map(Node, T)", "self.y[i] = self.y[i] + 1", "y"),
-    ("y = Map(Node, Record(low=T, term=T))", "self.y[i].term += 1", "y.term"),
-    ("Lease = Record(owner=Node, etag=T)\ny = Var(Lease)", "self.y = self.Lease(owner=i, etag=self.y.etag + 1)", "y.etag"),
-]  # fmt: skip
+    ("y = Var(T)", "self.y += 1"),
+    ("y = Map(Node, T)", "self.y[i] = self.y[i] + 1"),
+    ("y = Map(Node, Record(low=T, term=T))", "self.y[i].term += 1"),
+    ("Lease = Record(owner=Node, etag=T)\ny = Var(Lease)", "self.y = self.Lease(owner=i, etag=self.y.etag + 1)"),
+]
 
 
-@pytest.mark.parametrize(("declaration", "statement", "name"), GROWING)
+@pytest.mark.parametrize(("declaration", "statement"), GROWING)
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
-def test_a_number_that_only_grows_is_named_and_the_remedy_works(tmp_path, declaration, statement, name, engine):
+def test_the_remedy_for_a_number_that_only_grows_works(tmp_path, declaration, statement, engine):
     def run(number_type, engine="explorer"):
         return check_body(tmp_path, f"T = {number_type}\n{declaration}\n{STEP}{statement}", engine=engine)
 
-    (note,) = [note for note in run("Range(4)", engine=engine).notes if note.startswith(f"{name} cannot hold 4")]
+    (note,) = [note for note in run("Range(4)", engine=engine).notes if note.startswith("Range(0, 4) cannot hold 4")]
     assert outcomes(run(re.search(r"declare it as (\S+)", note)[1])) == {"holds"}
 
 
@@ -254,9 +254,8 @@ def test_a_number_that_also_falls_is_told_to_get_a_wider_range(tmp_path):
         + STEP
         + "when(self.y < 3)\n    self.y = 3 * (1 - self.y) if self.y < 2 else 0"
     )
-    (note,) = [note for note in check_body(tmp_path, unmarked(body)).notes if note.startswith("y cannot hold 3")]
-    assert "as int" not in note
-    assert outcomes(check_body(tmp_path, pasted(body, re.search(r"Range\(.*\)", note)[0]))) == {"holds"}
+    (note,) = [note for note in check_body(tmp_path, unmarked(body)).notes if "cannot hold 3" in note]
+    assert outcomes(check_body(tmp_path, pasted(body, re.search(r"at least (Range\(.*\))", note)[1]))) == {"holds"}
 
 
 @pytest.mark.parametrize("environment", [Election, Coordination])

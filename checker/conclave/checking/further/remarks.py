@@ -9,6 +9,7 @@ from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
 from conclave.checking.verdicts.credits import credits_of
+from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.semantics.compiler.access_log import CompiledSteps
@@ -39,12 +40,15 @@ def limits_duplicates(model: Model) -> bool:
 
 
 def _hints_on_errors(result: Run) -> Iterator[str]:
+    """Say how to make room for a number that has left its ``Range``. The error itself has the position."""
     for verdict in result.verdicts:
-        if verdict.outcome is Outcome.MODEL_ERROR and verdict.trace is not None:
-            from conclave.checking.hints.common_mistakes import out_of_range_hint
-
-            if hint := out_of_range_hint(verdict.trace):
-                yield hint
+        error = verdict.trace.fault if verdict.outcome is Outcome.MODEL_ERROR and verdict.trace is not None else None
+        if isinstance(error, OutOfRange) and Traits.of(result.model).has_editable_rules:
+            wider = f"Range({min(error.type.least, error.number)}, {max(error.type.most, error.number) + 1})"
+            yield (
+                f"{error.type} cannot hold {error.number}. If that value is intended, declare the number with at "
+                f"least {wider}; if it has no limit, declare it as int"
+            )
 
 
 def _timing_by_hand(check: Check) -> Iterator[Assumed]:

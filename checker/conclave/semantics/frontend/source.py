@@ -301,14 +301,6 @@ def expression_at(position: Position) -> str:
     return next(map(ast.unparse, matches), "")
 
 
-def assignment_at(position: Position) -> ast.Assign | ast.AugAssign | None:
-    """Return the assignment that covers the line of a position, unless there are several."""
-    statements = statements_in(position.file)
-    assignments = (node for node in statements if isinstance(node, ast.Assign | ast.AugAssign))
-    matches = [node for node in assignments if covers_line(node, position.line)]
-    return matches[0] if len(matches) == 1 else None
-
-
 def assertion_at(position: Position) -> ast.Assert | None:
     """Return the assertion that covers the line of a position, unless another statement begins on one of its lines."""
     nodes = statements_in(position.file)
