@@ -34,9 +34,6 @@ from conclave.base.lazy_imports import global_value
 from conclave.base.sent_files import PACKAGE
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 
-LARGE_FILE_BYTES = 300_000
-"""Python takes about a tenth of a second to compile a file of this size."""
-
 _siblings: dict[Path, dict[str, ModuleType]] = {}
 """For each folder, the modules that models have imported from it."""
 
@@ -59,13 +56,7 @@ class NoBytecodeLoader(SourceFileLoader):
 
     def get_code(self, fullname: str) -> CodeType:
         path = self.get_filename(fullname)
-        source = self.get_data(path)
-        if len(source) >= LARGE_FILE_BYTES:
-            from conclave.checking.loading.large_files import compile_large_file
-
-            if (compiled := compile_large_file(path)) is not None:
-                return compiled
-        code: CodeType = self.source_to_code(source, path)
+        code: CodeType = self.source_to_code(self.get_data(path), path)
         return code
 
 
