@@ -129,13 +129,12 @@ SLIPS = [
     # Syntax.
     Slip('message == "ask"', 'message = "ask"', "cannot read | write =="),
     Slip("when(not self.voted[i])", "when not self.voted[i]:", "cannot read | without a colon"),
-    Slip("+= 1", "++", "cannot read | write += 1", model=TERMS),
     Slip("        self.votes[i] = {i}", "\tself.votes[i] = {i}", "tabs | replace each tab"),
     Slip("    voted", "\N{NO-BREAK SPACE}   voted", "U+00A0 | plain space"),
     Slip('(i, "lead")', "(i, \N{LEFT DOUBLE QUOTATION MARK}lead\N{RIGHT DOUBLE QUOTATION MARK})", "U+201C | straight"),
     Slip("        if message ==", "+        if message ==", "not Python | delete the +"),
     Slip("        when(", "+        when(", "not Python | delete the +"),
-    Slip("        when(", "         when(", "indent | by 8 spaces, not 9"),
+    Slip("        when(", "         when(", "indent | this block 4 spaces more", at="self.voted[i] = True"),
     Slip(TOP, f"```python\n{TOP}", "not Python | delete this line"),
     Slip(TOP, f"$ conclave run ./vote.py\n{TOP}", "not Python | in a terminal"),
 ]

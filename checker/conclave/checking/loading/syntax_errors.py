@@ -19,8 +19,6 @@ _PASTED = {
 _BY_LINE = {
     r"\s*(when|within) .*:\s*(#|$)": "write the condition in parentheses, without a colon: when(...) or within(...)",
     r"\s*(when|within)\(.*\):\s*(#|$)": "delete the colon, and do not indent the lines after it",
-    r"[^#]*\+\+\s*(#|$)": "write += 1 for ++",
-    r"\s*else if ": "write elif for else if",
 }
 
 _BY_MESSAGE = {
@@ -49,19 +47,7 @@ def syntax_mistake(error: SyntaxError, file: str) -> ModelMistake:
     problem = f"Python cannot read this: {error.msg}"
     remedies = [remedy for pattern, remedy in _BY_LINE.items() if re.match(pattern, "".join(lines[-1:]))]
     remedies += [remedy for pattern, remedy in _BY_MESSAGE.items() if re.search(pattern, error.msg)]
-    if isinstance(error, IndentationError) and not remedies:
-        return _indentation_mistake(problem, file, lines)
+    if isinstance(error, IndentationError):  # if the first line of a block is wrong, Python blames the second
+        remedies.append(f"indent all lines of this block {_INDENT} spaces more than the line with its colon")
     remedies.append("fix the syntax")
     return ModelMistake(problem, remedies[0], Position(file, number, error.offset or 1))
-
-
-def _indentation_mistake(problem: str, file: str, lines: list[str]) -> ModelMistake:
-    """If the first line of a block is indented wrongly, Python blames the second."""
-    last_two = [(k, line) for k, line in enumerate(lines, 1) if line.strip()][-2:]
-    for k, line in last_two:
-        spaces = len(line) - len(line.lstrip(" "))
-        if spaces % _INDENT and line.count("(") >= line.count(")"):
-            remedy = f"indent this line by {_INDENT * round(spaces / _INDENT)} spaces, not {spaces}"
-            return ModelMistake(problem, remedy, Position(file, k, spaces + 1))
-    remedy = f"indent the lines of a block alike, and {_INDENT} spaces more than the line with its colon"
-    return ModelMistake(problem, remedy, Position(file, len(lines) or 1, 1))

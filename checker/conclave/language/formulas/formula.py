@@ -282,8 +282,10 @@ def atom(
         )
 
     if not isinstance(arguments, Iterable) or not all(map(_is_hashable, arguments)):
-        frozen = _frozen(arguments if isinstance(arguments, list | tuple) else [arguments])
-        raise UsageError(f"the arguments of an atom are a tuple of immutable values: write arguments={frozen}")
+        raise UsageError(
+            "the arguments of an atom are a tuple of immutable values: write arguments=(...,), with a tuple in place "
+            "of a list, and a frozenset in place of a set"
+        )
     if isinstance(predicate, FunctionType):
         _check_arguments(predicate, len(arguments))
 
@@ -300,13 +302,6 @@ def _is_hashable(value: object) -> bool:
     return True
 
 
-def _frozen(value: Any) -> Any:
-    """Return the value with tuples in place of lists and dicts, and frozensets in place of sets."""
-    if isinstance(value, list | dict) or type(value) is tuple:
-        return tuple(map(_frozen, value.items() if isinstance(value, dict) else value))
-    return frozenset(value) if isinstance(value, set) else value
-
-
 def _check_arguments(predicate: FunctionType, given: int) -> None:
     code = predicate.__code__
     title = predicate.__name__
@@ -318,20 +313,11 @@ def _check_arguments(predicate: FunctionType, given: int) -> None:
     if not parameters:
         raise UsageError(f"{title} has no parameter, but a predicate takes the model: write lambda m: ...")
 
-    is_method = "." in predicate.__qualname__ and "<" not in predicate.__qualname__
-    if is_method:
-        call = f"self.{title}"
-    elif title == "<lambda>":
-        call = f"lambda {', '.join(parameters)}: ..., 'what it says'"
-    else:
-        call = title
-
     arguments = ""
     if len(parameters) > 1:
         arguments = f", arguments={(0,) * (len(parameters) - 1)}"
     raise UsageError(
-        f"{title}({', '.join(parameters)}) needs a value for each parameter but the first: "
-        f"write atom({call}{arguments})"
+        f"{title}({', '.join(parameters)}) needs a value for each parameter but the first: write atom(...{arguments})"
     )
 
 
