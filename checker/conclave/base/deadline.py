@@ -284,7 +284,7 @@ _uninterrupted_process: int | None = None
 def uninterrupted() -> Iterator[None]:
     """Defer Ctrl-C and time limits during a short block. Processes started in it keep SIGINT blocked forever."""
     global _uninterrupted_process
-    if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "pthread_sigmask"):
+    if threading.current_thread() is not threading.main_thread():
         yield
         return
     with _deferring_handler():
