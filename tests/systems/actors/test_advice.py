@@ -114,11 +114,10 @@ def test_actors_that_become_quiescent_check_recovery_too(tmp_path):
         [
             ("self.k = 100", "self.k += 1", "self.k"),
             ("self.k = 0", "self.k -= 1", "-self.k"),
-            ("self.k = None", "self.k = (self.k or 0) + 1", "self.k"),
-            ("self.k = {1 - self.me: 0}", "self.k[1 - self.me] += 1", "self.k["),
+            ("self.k = {1: 0}", "self.k[1] += 1", "self.k.get(1, 0)"),
             ("self.k = []", "self.k.append(0)", "len(self.k)"),
             ("self.k = [C()]", "self.k[0].seen += 1", "self.k[0].seen"),
-            ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk['k']"),
+            ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk.get('k', 0)"),
         ],
         2,
     ),
@@ -129,7 +128,7 @@ def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step,
     reason = check(written(tmp_path, step, start, top=top), properties="uniqueness", n=2).verdict("uniqueness").reason
     assert reason.startswith(name)
     (folder := tmp_path / "advised").mkdir()
-    file = written(folder, step, start, reason.partition("Bound it: ")[2], top)
+    file = written(folder, step, start, reason.partition("Bound it, as in: ")[2], top)
     assert check(file, properties="uniqueness", n=2).holds
 
 

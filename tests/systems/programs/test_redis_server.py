@@ -196,6 +196,6 @@ def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
 @pytest.mark.full
 def test_a_counter_in_redis_that_grows_is_named():
     model = find_model(f"{Path(__file__).parent}/samples/redis_clients.py:Counting")()
-    assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(
+    assert "in RedisServer, int(self.keys.get(b'fence', 0)) keeps growing" in probe_growth(
         Rebinder.of(model).for_search()._tables.behavior
     )

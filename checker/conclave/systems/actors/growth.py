@@ -1,6 +1,5 @@
-"""Names the number or collection that keeps growing in an actor, and writes the ``is_within`` that bounds it."""
+"""Names the number or collection that keeps growing in an actor, with a template of ``is_within``."""
 
-import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
@@ -80,114 +79,88 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
 
     is_endless: count only numbers that grow often, and until the end.
     """
-    series, steps = _series_in_history(behavior, local)
+    config = behavior.config
+    cls = config.classes[local.me]
+    series = _series_in_history(behavior, local)
+    records = {name: sorted(set(accumulate(numbers, max))) for name, numbers in series.items()}
 
-    records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
-    varied = _most_varied(behavior, local.me) if is_certain else ""
-    detail = f"in which {varied} takes the most values" if varied else "perhaps because a library counts something"
-    problem = f"an actor gets into ever new states, {detail}"
-    bound = "..."
-
-    threshold = _MIN_RECORDS
-    if not is_certain:
-        threshold += behavior.config.n
+    threshold = _MIN_RECORDS if is_certain else _MIN_RECORDS + config.n
     if is_endless:
-        late = [key for key, numbers in series.items() if numbers.index(max(numbers)) > 0.8 * len(numbers)]
-        records = {key: records[key] for key in late}
+        late = [name for name, numbers in series.items() if numbers.index(max(numbers)) > 0.8 * len(numbers)]
+        records = {name: records[name] for name in late}
         threshold = max(threshold, _ENDLESS_RECORDS)
 
-    growing = [key for key, maxima in records.items() if len(maxima) > threshold]
+    growing = [name for name, maxima in records.items() if len(maxima) > threshold]
     if growing:
-        name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
-        shown = behavior.name_of_growing(local.me, name)
-        if shown is None:
-            store = behavior.config.classes[local.me].__name__
-            return f"a counter of {store}, such as a version, keeps growing, so the states never repeat"
-        problem = f"{shown} keeps growing, to {records[key][-1]} so far"
-        bound = bound.replace("#", str(records[key][3]))  # an early maximum keeps the bounded search small
-        if len(series[key]) < steps:  # it may be None or unset at first
-            bound = f"({_root_of(name)} is None or {bound})"
+        name = max(growing, key=lambda name: len(records[name]))
+        if behavior.is_internal(local.me, name):
+            return f"a counter of {cls.__name__}, such as a version, keeps growing, so the states never repeat"
+        problem = f"{name} keeps growing, to {records[name][-1]} so far"
+        bound = f"{name} <= {records[name][3]}"  # an early maximum keeps the bounded search small
+    elif is_certain:
+        problem = f"an actor gets into ever new states, {_most_varied(behavior, local.me)}"
+        bound = "..."
+    else:
+        return ""
 
-    has_bound = overrides(behavior.config.classes[local.me], "is_within")
-    remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
-    if has_bound and behavior.config.is_widened:
-        remedy = "--wider drops is_within; raise its limit yourself, as in"
-    if local.me >= behavior.config.n:
-        problem = f"in {behavior.config.classes[local.me].__name__}, {problem}"
-    return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
-
-
-def _root_of(path: str) -> str:
-    """Return code that reads the attribute or the variable with which a path begins, and None if that is unset."""
-    attribute, variable = re.findall(r"self\.(\w+)(?:\[('\w+')\])?", path)[0]
-    if attribute in ("globals", "locals") and variable:
-        return f"self.{attribute}.get({variable})"
-    return f"getattr(self, {attribute!r}, None)"
+    remedy = "Bound it, as in: def is_within(self): return"
+    if overrides(cls, "is_within"):
+        remedy = "Add it to is_within, as in:"
+        if config.is_widened:
+            remedy = "--wider drops is_within; raise its limit yourself, as in"
+    owner = f"in {cls.__name__}, " if local.me >= config.n else ""
+    return f"{owner}{problem}. {remedy} {bound}"
 
 
-def _series_in_history(behavior: Behavior, local: LocalState) -> tuple[dict[tuple[str, str], list[int]], int]:
-    """Return the successive values of each number, by its name and bound, and after how many steps the actor ran."""
-    series = defaultdict[tuple[str, str], list[int]](list)
-    steps = 0
+def _series_in_history(behavior: Behavior, local: LocalState) -> dict[str, list[int]]:
+    """Return the successive values of each number, by the code that reads it."""
+    series = defaultdict[str, list[int]](list)
     with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
         for move in local.history():
             process.take(move)
-            if process.actor is not None:
-                steps += 1
-            for name, bound, number in _numbers_of_actor(behavior, process):
-                series[name, bound].append(number)
-    return series, steps
+            for name, number in _numbers_of_actor(behavior, process):
+                series[name].append(number)
+    return series
 
 
 def _most_varied(behavior: Behavior, me: int) -> str:
-    """Return the variable that takes the most values in the latest states of an actor, or "" if none varies."""
+    """Say which variable takes the most values in the latest states of an actor."""
     states = [state for state in behavior.states.values() if state.is_running and state.me == me]
     values = {pair for state in states[-_SAMPLE:] for pair in behavior.parts(state).items()}
     counts = Counter(name for name, _ in sorted(values) if not name.endswith(" waits at"))  # lines are finitely many
-    return next((name for name, count in counts.most_common(1) if count > 1), "")
+    varied = (f"in which {name} takes the most values" for name, count in counts.most_common(1) if count > 1)
+    return next(varied, "perhaps because a library counts something")
 
 
-def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, str, int]]:
+def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, int]]:
     if process.actor is None:
         return
     roots, depth = behavior.growth_roots(process)
     is_skipped = partial(behavior.is_endless_anyway, process.me)
     for attribute, item in (user_attributes(process.actor) | roots).items():
-        yield from _numbers(item, f"self.{attribute}", f"self.{attribute}", "@", depth - 1, is_skipped)
+        yield from _numbers(item, f"self.{attribute}", depth - 1, is_skipped)
 
 
-def _numbers(
-    value: Any, name: str, expr: str, bound: str, depth: int, is_skipped: Callable[[str, Any], bool]
-) -> Iterator[tuple[str, str, int]]:
-    """Yield the name, the bound and the value of each integer and length in a value.
-
-    expr: the value as ``bound`` refers to it. A bound covers all elements of a collection, since keys differ by node.
-    bound: the code around the comparison, which replaces ``@``. In the results, ``#`` stands for the limit.
-    """
+def _numbers(value: Any, name: str, depth: int, is_skipped: Callable[[str, Any], bool]) -> Iterator[tuple[str, int]]:
+    """Yield each integer and each length in the value ``name``, with the code that reads it."""
     if is_skipped(name, value):
         return
     if type(value) is int:
-        sign = "-" if value < 0 else ""
-        yield sign + name, bound.replace("@", f"{sign}{expr} <= #"), abs(value)
+        yield f"-{name}" if value < 0 else name, abs(value)
     elif has_type(value, str | tuple | list | deque | set | frozenset | dict):
-        yield f"len({name})", bound.replace("@", f"len({expr}) <= #"), len(value)
+        yield f"len({name})", len(value)
 
     if depth and has_type(value, tuple | list | dict):
         is_dict = has_type(value, dict)
-        x = "wzyxv"[depth - 1]
-        elements = f"{expr}.values()" if is_dict else expr
-        each = bound.replace("@", f"all(@ for {x} in {elements})")
-        entries = value.items() if has_type(value, dict) else enumerate(value)
-        for key, item in entries:
-            shown = format_value(key)
-            field = f"{expr}.get({shown}, 0)" if is_dict and type(item) is int else f"{expr}[{shown}]"
+        for key, item in value.items() if is_dict else enumerate(value):
+            entry = f"{name}.get({format_value(key)}, 0)"  # the first states may lack the key
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
-                yield f"{name}[{shown}]", bound.replace("@", f"int({expr}.get({shown}, 0)) <= #"), int(item)
-            inner = (field, bound) if has_type(key, str) or has_type(value, tuple) else (x, each)
-            yield from _numbers(item, f"{name}[{shown}]", *inner, depth - 1, is_skipped)
+                yield f"int({entry})", int(item)
+            element = entry if is_dict and type(item) is int else f"{name}[{format_value(key)}]"
+            yield from _numbers(item, element, depth - 1, is_skipped)
     elif depth and not has_type(value, type) and not _is_conclaves(value):
         for attribute, item in user_attributes(value).items():
-            yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1, is_skipped)
+            yield from _numbers(item, f"{name}.{attribute}", depth - 1, is_skipped)
 
 
 def _is_conclaves(value: Any) -> bool:

@@ -228,9 +228,9 @@ class Behavior:
         """Return whether the growth of a value is nothing that the user has to bound."""
         return False
 
-    def name_of_growing(self, me: int, path: str) -> str | None:
-        """Return what a report calls a value such as ``self.log[0]``; None if the user cannot refer to it."""
-        return path
+    def is_internal(self, me: int, path: str) -> bool:
+        """Return whether the user cannot refer to a value such as ``self._versions[0]``."""
+        return False
 
     def describe_assumptions(self) -> dict[str, str]:
         """Return what the tables assume of the actors' code: each line, with the subject that suites store."""

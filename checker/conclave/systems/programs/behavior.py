@@ -35,7 +35,7 @@ from conclave.systems.programs import departures
 from conclave.systems.programs.config import ProgramConfig
 from conclave.systems.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.systems.programs.formatting import format_option, format_packet, format_program
-from conclave.systems.programs.growth import is_private, is_time, own_name
+from conclave.systems.programs.growth import is_private, is_time
 from conclave.systems.programs.loading.modules import Modules
 from conclave.systems.programs.machine.gaps import as_failure
 from conclave.systems.programs.machine.packets import Alarm, Reset
@@ -147,15 +147,11 @@ class ProgramBehavior(Behavior):
 
     def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
         """In absolute time, the last tick also bounds the versions that a store counts."""
-        return is_time(value) or (self.world.is_absolute and self._is_store(me) and is_private(path))
+        return is_time(value) or (self.world.is_absolute and self.is_internal(me, path))
 
-    def name_of_growing(self, me: int, path: str) -> str | None:
-        if self._is_store(me):
-            return None if is_private(path) else path
-        return own_name(path, self.modules.own_files)
-
-    def _is_store(self, me: int) -> bool:
-        return self.config.classes[me].__module__.startswith("conclave.")
+    def is_internal(self, me: int, path: str) -> bool:
+        is_store = self.config.classes[me].__module__.startswith("conclave.")
+        return is_store and is_private(path)
 
     def describe_assumptions(self) -> dict[str, str]:
         scope = *describe_network(self.config), *describe_outages(self.config)

@@ -341,11 +341,6 @@ class Modules:
     def execute(self, module: ModuleType) -> None:
         exec(self.code_of(str(module.__file__)), vars(module))
 
-    @property
-    def own_files(self) -> list[str]:
-        """The user's files that some process has executed."""
-        return [file for file in self._mentions if not is_installed(file)]
-
     def code_of(self, file: str) -> CodeType:
         key = file, self._is_sharing
         if key not in self._codes:
