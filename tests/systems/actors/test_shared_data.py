@@ -122,13 +122,10 @@ def test_the_remedy_for_a_held_lock_works(tmp_path):
     assert check(file, properties="uniqueness", n=2).holds
 
 
-@pytest.mark.parametrize(
-    "lines", some(list(itertools.permutations(["time.time()", "random.choice([1])", "open('x')"])), 2)
-)
-def test_a_refusal_lists_all_forbidden_calls(tmp_path, lines):
-    file = written(tmp_path, "\n".join(["beside.count = ID", *lines]), top="ID = os.getpid()")
+def test_a_refusal_also_lists_shared_data(tmp_path):
+    file = written(tmp_path, "beside.count = ID\ntime.time()", top="ID = os.getpid()")
     text, source = str(refusal(file)), [line.strip() for line in file.read_text().splitlines()]
-    for line in ("ID = os.getpid()", "beside.count = ID", *lines):
+    for line in ("ID = os.getpid()", "beside.count = ID", "time.time()"):
         assert text.count(f"ticking.py:{source.index(line) + 1}:") == 1
 
 

@@ -38,16 +38,16 @@ def is_stdlib(module: str | None) -> bool:
     return (module or "").partition(".")[0] in sys.stdlib_module_names
 
 
-def resolve(node: ast.AST, namespace: Namespace) -> Any:
+def _resolve(node: ast.AST, namespace: Namespace) -> Any:
     """Return the object that a dotted name denotes in a module, or None."""
     if isinstance(node, ast.Name):
         return namespace.get(node.id, getattr(builtins, node.id, sys.modules.get(node.id)))
-    if isinstance(node, ast.Attribute) and isinstance(owner := resolve(node.value, namespace), ModuleType | type):
+    if isinstance(node, ast.Attribute) and isinstance(owner := _resolve(node.value, namespace), ModuleType | type):
         return getattr(owner, node.attr, None)
     return None
 
 
-def syntax_tree(module: Namespace) -> ast.Module:
+def _syntax_tree(module: Namespace) -> ast.Module:
     """Parse a module. The tree is empty for the standard library, for Conclave, and if there is no source."""
     file = module.get("__file__")
     if not file or is_stdlib(module.get("__name__")) or is_checker_file(file):
@@ -74,7 +74,7 @@ def find_draw(namespace: Namespace, name: str) -> tuple[str, Position] | None:
 
 
 def _writers(module: Namespace, name: str) -> Iterator[_Source]:
-    for statement in (statement for target, statement in _module_writes(syntax_tree(module)) if target in (name, "*")):
+    for statement in (statement for target, statement in _module_writes(_syntax_tree(module)) if target in (name, "*")):
         if not isinstance(statement, ast.ImportFrom):
             yield module, statement
             continue
@@ -93,7 +93,7 @@ def _inputs(module: Namespace, node: ast.AST) -> Iterator[_Source]:
 
     if isinstance(node, ast.Name | ast.Attribute) and isinstance(node.ctx, ast.Load):
         yield module, ast.unparse(node)
-    if isinstance(node, ast.Attribute) and isinstance(owner := resolve(node.value, module), ModuleType):
+    if isinstance(node, ast.Attribute) and isinstance(owner := _resolve(node.value, module), ModuleType):
         yield vars(owner), node.attr
     if isinstance(node, ast.Call):
         for function in filter(inspect.isfunction, _callees(node, module)):
@@ -102,7 +102,7 @@ def _inputs(module: Namespace, node: ast.AST) -> Iterator[_Source]:
 
 def _parts_of(function: Any) -> Iterator[_Source]:
     """Yield the code in the definition of a function, which is found by its first line."""
-    for definition in ast.walk(syntax_tree(function.__globals__)):
+    for definition in ast.walk(_syntax_tree(function.__globals__)):
         if isinstance(definition, _FUNCTIONS) and first_line(definition) == function.__code__.co_firstlineno:
             for child in ast.iter_child_nodes(definition):
                 yield function.__globals__, child
@@ -111,15 +111,15 @@ def _parts_of(function: Any) -> Iterator[_Source]:
 def _is_draw(function: Any, call: ast.Call, module: Namespace) -> bool:
     if getattr(function, "__self__", None) is vars(random)["_inst"]:
         # After ``random.seed(...)``, all processes draw the same.
-        calls = (node for node in ast.walk(syntax_tree(module)) if isinstance(node, ast.Call) and node.args)
-        return not any(resolve(node.func, module) is random.seed for node in calls)
+        calls = (node for node in ast.walk(_syntax_tree(module)) if isinstance(node, ast.Call) and node.args)
+        return not any(_resolve(node.func, module) is random.seed for node in calls)
     name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
     return bool(_DRAWS.fullmatch(name)) or (function is random.Random and not call.args)
 
 
 def _callees(call: ast.Call, module: Namespace) -> list[Any]:
     """Return the function that is called; for a class, also the functions that initialize an instance."""
-    callee = resolve(call.func, module)
+    callee = _resolve(call.func, module)
     callees = [callee]
     if isinstance(callee, type):
         callees += [getattr(callee, name, None) for name in ("__init__", "__post_init__")]

@@ -150,7 +150,7 @@ class Behavior:
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
-        self.monitor = CallMonitor(self.shared, sandboxed)
+        self.monitor = CallMonitor(self.shared)
         self.tracer = LineTracer(set(config.classes))
         self.portability = Portability(dict.fromkeys(config.classes))
 

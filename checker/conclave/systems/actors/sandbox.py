@@ -6,10 +6,8 @@ This tells the user about behavior that tables cannot represent. It is no defens
 from __future__ import annotations
 
 import _random
-import ast
 import ctypes
 import gc
-import inspect
 import io
 import logging
 import sys
@@ -28,8 +26,7 @@ from conclave.base.locks import FORK_LOCK
 from conclave.base.waiting import PERIODIC_THREADS
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.systems.actors.import_draws import is_stdlib, resolve, syntax_tree
-from conclave.systems.actors.line_tracer import lines_of, user_functions
+from conclave.systems.actors.import_draws import is_stdlib
 from conclave.systems.actors.shared_data import SharedData
 from conclave.systems.actors.snapshot import LOCK, Snapshot
 
@@ -90,9 +87,8 @@ def user_position(stack: Iterable[tuple[FrameType, int]]) -> Position | None:
 class CallMonitor:
     """A profile function that refuses forbidden calls under any alias, and reports new functions to ``shared``."""
 
-    def __init__(self, shared: SharedData, classes: Iterable[type]) -> None:
+    def __init__(self, shared: SharedData) -> None:
         self.shared = shared
-        self._classes = classes
         self._seen: dict[int, CodeType] = {}
         self.how_to_wait = "wait with a timer, or in run with await self.sleep(...)"
         self.sees_calls = True
@@ -138,26 +134,9 @@ class CallMonitor:
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
         if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
-            self.refusal = _call_error(name, effect, user_position(walk_stack(frame)))
+            problem = f"the actor calls {name}: a check cannot depend on {effect[0]}"
+            self.refusal = ModelMistake(problem, effect[1], user_position(walk_stack(frame)))
             raise StepAborted
-
-    def further_obstacles(self, refused: Position | None) -> Iterator[ModelMistake]:
-        """Yield the errors that would follow a refusal: shared data, and forbidden calls in the actors' methods."""
-        yield from self.shared.obstacles()
-        methods = [method for cls in self._classes for base in cls.__mro__ for method in user_functions(base)]
-        for file, namespace in {method.__code__.co_filename: method.__globals__ for method in methods}.items():
-            lines = set[int]().union(*(lines_of(m.__code__) for m in methods if m.__globals__ is namespace))
-            if refused and refused.file == file:  # that call is reported already
-                lines.discard(refused.line)
-
-            calls = (node for node in ast.walk(syntax_tree(namespace)) if isinstance(node, ast.Call))
-            for call in sorted((call for call in calls if call.lineno in lines), key=lambda call: call.lineno):
-                if effect := _static_effect(resolve(call.func, namespace)):
-                    yield _call_error(ast.unparse(call.func), effect, Position(file, call.lineno, call.col_offset + 1))
-
-
-def _call_error(name: str, effect: tuple[str, str], position: Position | None) -> ModelMistake:
-    return ModelMistake(f"the actor calls {name}: a check cannot depend on {effect[0]}", effect[1], position)
 
 
 def _builtin_effect(function: Any) -> tuple[str, tuple[str, str] | None]:
@@ -171,14 +150,6 @@ def _builtin_effect(function: Any) -> tuple[str, tuple[str, str] | None]:
     is_file = isinstance(owner, io.IOBase) and not isinstance(owner, io.StringIO | io.BytesIO)
     is_io = is_file or type(owner).__module__ in ("socket", "_socket", "sqlite3", "mmap")
     return function.__qualname__, _FILES if is_io else None
-
-
-def _static_effect(callee: Any) -> tuple[str, str] | None:
-    if inspect.isbuiltin(callee):
-        return _builtin_effect(callee)[1]
-    module = getattr(callee, "__module__", None) or ""
-    indirect = {"uuid.uuid4": _RANDOMNESS, "threading.Thread": _THREADS, "threading.Timer": _THREADS}
-    return indirect.get(f"{module}.{getattr(callee, '__name__', '')}", _FORBIDDEN_MODULES.get(module.partition(".")[0]))
 
 
 def _is_exempt(frame: FrameType) -> bool:
@@ -218,7 +189,7 @@ def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
         if gc_was_enabled:
             gc.enable()
         if monitor.refusal is not None:
-            raise_all([monitor.refusal, *monitor.further_obstacles(monitor.refusal.position)])
+            raise_all([monitor.refusal, *monitor.shared.obstacles()])
 
 
 class _Watchdog:
