@@ -137,8 +137,7 @@ def test_an_awaited_coroutine_and_the_timers_of_run_cause_no_warning(tmp_path):
     ("body", "words"),
     [
         ("", "write def on_timeout"),
-        ("def on_timer(self, timer): pass", "on_timeout instead of on_timer"),
-        ("def on_time_out(self, timer): pass", "on_timeout instead of on_time_out"),
+        ("def on_timer(self, timer): pass", "write def on_timeout"),
         (f"{VOTES}def on_mesage(self, sender, message): pass", "on_message instead of on_mesage"),
         (f"{VOTES}def is_withn(self): return True", "is_within instead of is_withn"),
     ],

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import inspect
+import linecache
 import re
 from collections.abc import Iterator
 
@@ -30,36 +31,20 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
     timers = ((local.me, timer) for local in behavior.states.values() for timer in local.timers)
     timed = {classes[me] for me, timer in timers if not isinstance(timer, behavior.runtime_timers)}
     for cls in dict.fromkeys(classes):
-        for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
-            is_needed = hook == "on_timeout" and cls in timed
-            # A handler that is needed and missing makes a less similar name suspect.
-            similar = _misspelling(cls, hook, 0.6 if is_needed else 0.8)
-            if similar:
-                remedy = f"did you mean {hook} instead of {similar}?"
-                position = position_of(getattr(cls, similar))
-            elif is_needed:
-                remedy = "write def on_timeout(self, timer)"
-                position = class_position(cls)
-            else:
-                continue
-
-            if is_needed:
-                problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
-            else:
-                problem = f"nothing calls {cls.__name__}.{similar}"
-            yield ModelWarning("missing handler", problem, remedy, position)
+        if cls in timed and cls.on_timeout is Actor.on_timeout:
+            problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
+            yield ModelWarning("missing handler", problem, "write def on_timeout(self, timer)", class_position(cls))
+        else:
+            yield from _misspellings(cls)
 
 
-def _misspelling(cls: type[Actor], hook: str, cutoff: float) -> str:
-    """Return a method with a name like that of a hook, if the source mentions it only in its definition."""
-    methods = [name for name in dir(cls) if not hasattr(Actor, name) and inspect.isfunction(getattr(cls, name))]
-    for name in difflib.get_close_matches(hook, methods, 3, cutoff):
-        function = getattr(cls, name)
-        is_closest = difflib.get_close_matches(name, _HOOKS, 1, 0) == [hook]
-        try:
-            source = "".join(inspect.findsource(function)[0])
-        except OSError:
-            continue
-        if is_closest and not vars(function) and len(re.findall(rf"\b{name}\b", source)) == 1:
-            return name
-    return ""
+def _misspellings(cls: type[Actor]) -> Iterator[ModelWarning]:
+    """Warn of each method that nearly has the name of a missing hook, if the source mentions it only once."""
+    for name, function in inspect.getmembers(cls, inspect.isfunction):
+        for hook in difflib.get_close_matches(name, _HOOKS, n=1, cutoff=0.8):
+            is_missing = getattr(cls, hook) is getattr(Actor, hook) and not hasattr(Actor, name)
+            source = "".join(linecache.getlines(function.__code__.co_filename))
+            if is_missing and not vars(function) and len(re.findall(rf"\b{name}\b", source)) == 1:
+                problem = f"nothing calls {cls.__name__}.{name}"
+                remedy = f"did you mean {hook} instead of {name}?"
+                yield ModelWarning("missing handler", problem, remedy, position_of(function))
