@@ -186,7 +186,7 @@ def test_brief_runs_follow_the_sweep_only_if_they_are_asked_for(tmp_path):
 
 
 @pytest.mark.parametrize("values", [{}, {"crashes": 1}, {"pauses": 1}])
-def test_the_count_of_runs_says_how_many_are_brief_and_have_a_fault(tmp_path, monkeypatch, values):
+def test_the_count_of_runs_says_how_many_are_brief(tmp_path, monkeypatch, values):
     def recorded(simulation):
         for drive in brief_runs(simulation):
             yield lambda run, drive=drive: (drive(run), runs.append(run))
@@ -196,12 +196,7 @@ def test_the_count_of_runs_says_how_many_are_brief_and_have_a_fault(tmp_path, mo
     monkeypatch.setattr(LiveSimulation, "_brief_runs", recorded)
     path = program(tmp_path, "def main(self):\n self.leader = 0\n while True: time.sleep(1)")
     result = check(path, n=2, engine="simulate", options={"runs": 40, "brief_runs": 40}, **values)
-
-    expected = f"; {len(runs)} of the runs are brief: up to {max(len(run.steps) for run in runs)} steps"
-    if values:
-        struck = sum(any(step.rule.startswith(("crash", "pause")) for step in run.steps) for run in runs)
-        expected += f", {struck} with a fault"
-    assert result.verdict("uniqueness").reason.endswith(expected)
+    assert result.verdict("uniqueness").reason.endswith(f"; this includes {len(runs)} brief runs")
 
 
 @pytest.mark.parametrize("n", [2, 3, 4])

@@ -20,9 +20,8 @@ from itertools import chain
 from random import Random
 
 from conclave.base.errors import ModelMistake
-from conclave.base.numerals import format_count, plural
+from conclave.base.numerals import plural
 from conclave.language.properties import Property
-from conclave.language.rules import RuleKind
 from conclave.semantics.results.outage import Outage
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned
@@ -56,32 +55,6 @@ _SMALL_SWEEP = 2000
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
 
 
-@dataclass(frozen=True)
-class BriefRuns:
-    """The runs that end soon after a first election.
-
-    These count as runs, but cover far less than the others. ``with_fault`` is None if no step can be a fault.
-    """
-
-    runs: int = 0
-    max_steps: int = 0
-    with_fault: int | None = None
-
-    def including(self, run: LiveRun) -> BriefRuns:
-        with_fault = None
-        if possible_faults(run.rules):
-            has_fault = any(run.rules.by_name[step.rule].kind is RuleKind.FAULT for step in run.steps)
-            with_fault = (self.with_fault or 0) + has_fault
-        return BriefRuns(self.runs + 1, max(self.max_steps, len(run.steps)), with_fault)
-
-    def __str__(self) -> str:
-        if not self.runs:
-            return ""
-        verb = "is" if self.runs == 1 else "are"
-        text = f"{format_count(self.runs)} of the runs {verb} brief: up to {plural(self.max_steps, 'step')}"
-        return text if self.with_fault is None else f"{text}, {format_count(self.with_fault)} with a fault"
-
-
 @dataclass
 class Tally:
     """How much the runs so far have covered."""
@@ -100,7 +73,8 @@ class Tally:
     """What the sweep has covered, once it ``is_swept``."""
     is_swept: bool = False
     sweep_progress: str = ""
-    brief: BriefRuns = BriefRuns()
+    brief_runs: int = 0
+    """The runs that end soon after a first election, and so cover far less than the others."""
     has_had_leader: bool = False
     leaderless_cause: str = ""
     tiny_tick: str = ""
@@ -119,7 +93,7 @@ class Tally:
             return f"{runs}; {self.sweep_progress}"
         if self.swept:
             runs += f", with {self.swept}"
-        return f"{runs}; {self.brief}" if self.brief.runs else runs
+        return f"{runs}; this includes {plural(self.brief_runs, 'brief run')}" if self.brief_runs else runs
 
 
 class LiveSimulation:
@@ -225,7 +199,7 @@ class LiveSimulation:
 
         def drive(run: LiveRun) -> None:
             Swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
-            self.tally.brief = self.tally.brief.including(run)
+            self.tally.brief_runs += 1
 
         while self.tally.runs < self.brief_until and self._span <= _BRIEF_SPAN:
             yield drive
