@@ -6,13 +6,16 @@ A fault explains a leader if the same run without the fault keeps the invariant,
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
 from conclave.base.deadline import check_deadlines
+from conclave.engines.counterexamples.rerun import Rerun, RunPoint
 from conclave.language.model import RuleAction, State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.step_wording import StepWording
 from conclave.semantics.traces.timeline import format_seconds
@@ -26,8 +29,6 @@ from conclave.systems.programs.timeline.payloads import Payloads, with_short_ids
 _MAX_STEPS = 300
 """A longer run is not repeated."""
 _MAX_FAULTS = 4
-_MAX_URGENT = 100
-"""So many steps may be added at one time, to deliver what the changed run has sent."""
 _ARMED = {"lose_segment": "loses a TCP segment", "preemption": "has a thread preempted"}
 
 
@@ -49,7 +50,7 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
     untested = {fault.number: fault for fault in faults[-_MAX_FAULTS:]}
     for fault in faults[-_MAX_FAULTS:] if len(trace) <= _MAX_STEPS else ():
         with Replayer.of(model).speculation():
-            end = _Rerun(trace, prop).without(fault)
+            end = _end_without(trace, fault, prop)
             del untested[fault.number]
             if end is not None:
                 explained = [node for node in leaders if standings.of(end, node) != final[node]]
@@ -98,64 +99,49 @@ def _describe(trace: Trace, fault: Moment, moments: Sequence[Moment]) -> str:
     return clause.in_full(config.names, time)
 
 
-class _Rerun:
-    """Takes the steps of a run that are still enabled, and before time passes, all that are due."""
+def _end_without(trace: Trace, fault: Moment, prop: Property) -> State | None:
+    """Return the last state of the run without a fault; None unless the invariant holds throughout."""
+    interpreter = Interpreter(trace.model)
 
-    def __init__(self, trace: Trace, prop: Property) -> None:
-        self._trace = trace
-        self._prop = prop
-        self._interpreter = Interpreter(trace.model)
-        self._state = trace.initial
-        self._is_refuted = False
-        """Whether the run violates the invariant anyway, or has ended in an error."""
-
-        rules = [rule for rule in trace.model.rules if rule.kind is not RuleKind.FAULT]
-        self._urgent = [rule for rule in rules if rule.timing is Pace.PROMPT]
-        self._ticks = [rule for rule in rules if rule.timing is Pace.TICK]
-
-    def without(self, fault: Moment) -> State | None:
-        """Return the last state of the run without a fault; None unless the invariant holds throughout."""
-        self._state = fault.step.before
-        for step in self._trace.steps[fault.number - 1 :]:
-            is_omitted = step is fault.step
-            if ticks_of(step) and (is_omitted or not step.is_fault_of_environment):
-                self._pass_time(ticks_of(step))
-            elif not is_omitted and not self._take(step.step) and ticks_of(step):
-                self._pass_time(1)
-        self._catch_up()
-        return None if self._is_refuted else self._state
-
-    def _pass_time(self, ticks: int) -> None:
-        while ticks and not self._is_refuted:
-            self._catch_up()
-            count = next((count for count, step in self._tick_steps(ticks) if self._take(step)), 0)
-            if not count:  # no timer runs
-                return
-            ticks -= count
-
-    def _tick_steps(self, ticks: int) -> Iterator[tuple[int, Step]]:
-        """A live run passes many ticks at once, but none beyond a deadline."""
-        for step in list(self._interpreter.steps(self._state, self._ticks)):
-            count = ticks if step.arguments else 1
-            while count:
-                yield count, Step(step.rule, tuple(Argument(one.name, one.type, count) for one in step.arguments))
-                count //= 2
-
-    def _catch_up(self) -> None:
-        for _ in range(_MAX_URGENT):
-            if not any(map(self._take, list(self._interpreter.steps(self._state, self._urgent)))):
-                return
-        self._is_refuted = True
-
-    def _take(self, step: Step) -> bool:
+    def checked(state: State) -> State:
         check_deadlines()
-        outcome = None if self._is_refuted else self._interpreter.perform(self._state, step)
-        if outcome is None:
-            return False
-        if outcome.state is not None:
-            self._state = outcome.state
-        self._is_refuted = outcome.state is None or not self._interpreter.evaluate(self._prop.function, self._state)
-        return True
+        if not interpreter.evaluate(prop.function, state):
+            raise ReplayError("the invariant is violated without the fault, too")
+        return state
+
+    run = Rerun(interpreter, [RunPoint(fault.step.before)], checked)
+    with suppress(ReplayError):
+        for step in trace.steps[fault.number - 1 :]:
+            is_repeated = step is not fault.step and (step.is_fault_of_environment or not ticks_of(step))
+            if not (is_repeated and run.take([step.step], step.number)):
+                _pass_time(run, ticks_of(step), step.number)
+        _catch_up(run)
+        return run.state
+    return None
+
+
+def _pass_time(run: Rerun, ticks: int, number: int) -> None:
+    while ticks:
+        _catch_up(run)
+        count = next((count for count, step in _tick_steps(run, ticks) if run.take([step], number)), 0)
+        if not count:  # no timer runs
+            return
+        ticks -= count
+
+
+def _tick_steps(run: Rerun, ticks: int) -> Iterator[tuple[int, Step]]:
+    """A live run passes many ticks at once, but none beyond a deadline."""
+    regular = (rule for rule in run.interpreter.model.rules if rule.kind is not RuleKind.FAULT)
+    for step in list(run.interpreter.steps(run.state, [rule for rule in regular if rule.timing is Pace.TICK])):
+        count = ticks if step.arguments else 1
+        while count:
+            yield count, Step(step.rule, tuple(Argument(one.name, one.type, count) for one in step.arguments))
+            count //= 2
+
+
+def _catch_up(run: Rerun) -> None:
+    while run.take(list(run.due_steps())):
+        pass
 
 
 class TimeWording(StepWording):
