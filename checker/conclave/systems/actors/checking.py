@@ -11,7 +11,7 @@ from __future__ import annotations
 import signal
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -30,6 +30,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
+from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.audit import HiddenStateAudit
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.dead_handlers import handler_warnings
@@ -37,6 +38,7 @@ from conclave.systems.actors.endless import search_or_simulate
 from conclave.systems.actors.growth import growth_in, probe_growth, probe_rare_growth
 from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.predicates import always_none_error
+from conclave.systems.actors.process import REQUEST_NUMBERS
 from conclave.systems.actors.replay import confirm
 from conclave.systems.actors.tables import TABLES
 from conclave.systems.actors.timelock import withhold_if_time_stops, withholding_untested_results
@@ -55,18 +57,12 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 
 
 class ActorCheck:
-    """One check of actors. ``describe_assumptions`` says what is assumed of a model whose properties hold."""
+    """One check of actors."""
 
-    def __init__(
-        self,
-        call: EngineCall,
-        describe_assumptions: Callable[[ActorSystem], dict[str, str]],
-        has_live_runs: bool = False,
-    ) -> None:
+    def __init__(self, call: EngineCall, has_live_runs: bool = False) -> None:
         self._has_live_runs = has_live_runs
         self._call = call
         self._confirmed: list[Trace] = []
-        self._describe_assumptions = describe_assumptions
 
     def check(self, request: Request, engine: str) -> Run:
         """Raise ``UsageError`` if the engine cannot call Python."""
@@ -134,7 +130,25 @@ class ActorCheck:
             reason = f"{problem}, while live actors were being compared with the tables"
             return withheld(result, Stop(problem.cause, reason), lambda verdict: verdict.outcome is Outcome.HOLDS)
         stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
-        return replace(result, figures=stats).assuming(self._describe_assumptions(result.model))
+        return replace(result, figures=stats).assuming(_describe_assumptions(result.model))
+
+
+def _describe_assumptions(model: ActorSystem) -> dict[str, str]:
+    """Return what a verdict "holds" assumes: each line, with the subject that suites store."""
+    behavior = model._tables.behavior
+    classes = dict.fromkeys(behavior.config.classes)
+    parts = behavior.describe_assumptions()
+
+    if harmless := sorted({name for member in classes for name in member.harmless}):
+        parts[f"changes of {', '.join(harmless)} affect no actor"] = f"harmless {len(harmless)}"
+    if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
+        parts["messages take less than a tick (see delays=)"] = "no delays"
+    for hook in ("awaits_message", "awaits_actor"):
+        if any(overrides(member, hook) for member in classes):
+            parts[f"timers wait as {hook} says"] = hook
+    if behavior.makes_requests:
+        parts[f"no reply is {REQUEST_NUMBERS} requests late"] = "late replies"
+    return parts
 
 
 def _is_same_run(first: Trace, second: Trace) -> bool:

@@ -27,7 +27,7 @@ from conclave.semantics.traces.author_code import AuthorCode
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.state_wording import StateWording
 from conclave.systems.actors import checking, replay
-from conclave.systems.actors.actor import Actor, Actors, overrides
+from conclave.systems.actors.actor import Actor, Actors
 from conclave.systems.actors.binder import Binder
 from conclave.systems.actors.binding import bound_anew, bound_wider
 from conclave.systems.actors.config import ActorConfig
@@ -36,7 +36,6 @@ from conclave.systems.actors.formatting import format_value, has_type
 from conclave.systems.actors.horizon import check_far_enough
 from conclave.systems.actors.local import LocalState
 from conclave.systems.actors.model import ActorSystem
-from conclave.systems.actors.process import REQUEST_NUMBERS
 from conclave.systems.actors.sandbox import capture_output
 
 if TYPE_CHECKING:
@@ -70,7 +69,7 @@ class ActorChecker(Checker):
     model: ActorSystem
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
-        check = checking.ActorCheck(call, describe_assumptions).check
+        check = checking.ActorCheck(call).check
         return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
 
     def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
@@ -95,24 +94,6 @@ class ActorChecker(Checker):
 
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
         return checking.tabulate_all_steps(self, properties, call)
-
-
-def describe_assumptions(model: ActorSystem) -> dict[str, str]:
-    """Return what a verdict "holds" assumes: each line, with the subject that suites store."""
-    behavior = model._tables.behavior
-    classes = dict.fromkeys(behavior.config.classes)
-    parts = behavior.describe_assumptions()
-
-    if harmless := sorted({name for member in classes for name in member.harmless}):
-        parts[f"changes of {', '.join(harmless)} affect no actor"] = f"harmless {len(harmless)}"
-    if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
-        parts["messages take less than a tick (see delays=)"] = "no delays"
-    for hook in ("awaits_message", "awaits_actor"):
-        if any(overrides(member, hook) for member in classes):
-            parts[f"timers wait as {hook} says"] = hook
-    if behavior.makes_requests:
-        parts[f"no reply is {REQUEST_NUMBERS} requests late"] = "late replies"
-    return parts
 
 
 class ActorRebinder(Rebinder):

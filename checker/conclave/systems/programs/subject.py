@@ -43,7 +43,6 @@ from conclave.systems.actors.subject import (
     ActorTraits,
     ActorWording,
     SubjectKind,
-    describe_assumptions,
 )
 from conclave.systems.programs import departures, leaderless
 from conclave.systems.programs.behavior import ProgramBehavior
@@ -147,7 +146,7 @@ class ProgramChecker(ActorChecker):
         if engine == POR:
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
         request = replace(request, threads=1)  # a process stays with the thread that began it
-        check = ActorCheck(call, describe_assumptions, has_live_runs)
+        check = ActorCheck(call, has_live_runs)
         search = partial(search_far_enough, search=partial(check.check, engine=engine))
 
         with interruptible(request.deadline):

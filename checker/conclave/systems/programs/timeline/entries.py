@@ -74,8 +74,9 @@ def _traced_steps(moments: Sequence[Moment], everything: bool) -> set[int]:
 
 
 class TimelineBuilder:
-    def __init__(self, trace: Trace, everything: bool) -> None:
+    def __init__(self, trace: Trace, everything: bool, skipped: int = 0) -> None:
         self._trace = trace
+        self._skipped = skipped
         self._model = system_of(trace)
         behavior = self._model._tables.behavior
         assert isinstance(behavior.config, ProgramConfig)
@@ -85,8 +86,7 @@ class TimelineBuilder:
 
         self._moments = moments_of(trace)
         sees_all = everything or bool(trace.choice.shown)
-        self._traced = _traced_steps(self._moments, sees_all)
-        self._notes = self._observe(sees_all)
+        self._notes = observe(behavior, self._moments, _traced_steps(self._moments, sees_all), sees_all, skipped)
         self._payloads = Payloads(behavior.config, self._moments)
         self._frequency = Counter(
             (moment.process, name)
@@ -118,9 +118,6 @@ class TimelineBuilder:
         if not self._everything:
             fold(entries, self._config.n, self._singled_out)
         return Timeline([*map(printable, self._names)], entries, self._ending(entries))
-
-    def _observe(self, sees_all: bool) -> list[Note]:
-        return observe(self._model._tables.behavior, self._moments, self._traced, sees_all)
 
     def _note(self, moment: Moment) -> Note:
         return self._notes[moment.number - 1]

@@ -13,7 +13,6 @@ from conclave.systems.programs.model import ProgramSystem
 from conclave.systems.programs.timeline.entries import TIME_PASSES, TimelineBuilder
 from conclave.systems.programs.timeline.faults import Clause, describe_fault
 from conclave.systems.programs.timeline.moments import Letter, Moment, Standings, process_of, ticks_of
-from conclave.systems.programs.timeline.observation import Note, observe
 
 _ROUTINE = {
     "on_start": "starts",
@@ -44,23 +43,16 @@ def describe_step(model: ProgramSystem, rule: Rule, step: Step) -> Clause:
 
 def stepwise_timeline(trace: Trace, first: int) -> Timeline:
     """See ``Narrator.stepwise_timeline``."""
-    return _StepwiseBuilder(trace, first).timeline()
+    return _StepwiseBuilder(trace, everything=False, skipped=first - 1).timeline()
 
 
 class _StepwiseBuilder(TimelineBuilder):
-    def __init__(self, trace: Trace, first: int) -> None:
-        self._skipped = first - 1
-        super().__init__(trace, everything=False)
-
     def timeline(self) -> Timeline:
         groups = [self._entries_of(moment) for moment in self._moments[self._skipped :]]
         before = Standings(self._model).in_state(self._trace.states[self._skipped])
         self._complete([entry for group in groups for entry in group], dict(enumerate(before)))
         entries = [*map(self._merged, groups)]
         return Timeline([*map(printable, self._names)], entries)
-
-    def _observe(self, sees_all: bool) -> list[Note]:
-        return observe(self._model._tables.behavior, self._moments, self._traced, sees_all, self._skipped)
 
     def _entries_of(self, moment: Moment) -> list[Entry]:
         known = len(self._keys)
