@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
-import subprocess
 from itertools import combinations
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.command.reports.graphs.layout import BoxSizes, GraphLayout, layered_layout, layout_graph
+from conclave.command.reports.graphs.layout import BoxSizes, GraphLayout, layout_graph
 from conclave.command.reports.graphs.small_graph import GraphEdge, GraphVertex, SmallGraph
 
 
@@ -40,7 +37,7 @@ EDGES = st.integers(1, 9).flatmap(
 def test_nothing_overlaps_and_lines_end_at_their_nodes(drawn: tuple[int, list[tuple[int, int]]], wide: float) -> None:
     count, pairs = drawn
     sizes = BoxSizes((40.0, 24.0), [(wide, 13.0 if wide else 0.0)] * len(pairs))
-    layout = layered_layout(graph(count, pairs), sizes)
+    layout = layout_graph(graph(count, pairs), sizes)
     for (x, y, w, h), (x2, y2, w2, h2) in combinations(boxes(layout, sizes), 2):
         assert abs(x - x2) >= (w + w2) / 2 - 4 or abs(y - y2) >= (h + h2) / 2 - 0.01
     for (source, target), route in zip(pairs, layout.routes, strict=True):
@@ -50,19 +47,6 @@ def test_nothing_overlaps_and_lines_end_at_their_nodes(drawn: tuple[int, list[tu
 
 
 def test_edges_point_down_except_in_cycles() -> None:
-    places = layered_layout(
-        graph(4, [(0, 1), (0, 2), (2, 1), (1, 3)]), BoxSizes((40.0, 24.0), [(0.0, 0.0)] * 4)
-    ).centers
+    places = layout_graph(graph(4, [(0, 1), (0, 2), (2, 1), (1, 3)]), BoxSizes((40.0, 24.0), [(0.0, 0.0)] * 4)).centers
     heights = [y for _, y in places]
     assert heights[0] < heights[2] < heights[1] < heights[3]
-
-
-def test_falls_back_if_graphviz_fails(monkeypatch: pytest.MonkeyPatch) -> None:
-    one, sizes = graph(2, [(0, 1)]), BoxSizes((40.0, 24.0), [(0.0, 0.0)])
-
-    def fails(*_: object, **__: object) -> None:
-        raise subprocess.TimeoutExpired("dot", 10)
-
-    monkeypatch.setattr(shutil, "which", lambda name: name)
-    monkeypatch.setattr(subprocess, "run", fails)
-    assert layout_graph(one, sizes) == layered_layout(one, sizes)

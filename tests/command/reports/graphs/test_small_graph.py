@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import re
-import shutil
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path
@@ -138,7 +137,6 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
 """What texts and states lie on each other, other than a state's own."""
 
 
-@pytest.mark.parametrize("program", ["dot", "none"])
 @pytest.mark.parametrize(
     "make",
     some(
@@ -153,13 +151,7 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
         3,
     ),
 )
-def test_nothing_overlaps(
-    make: Callable[[], SmallGraph], program: str, chromium: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    found = shutil.which(program)
-    if program == "dot" and found is None:
-        pytest.skip("Graphviz is not installed: apt-get install graphviz")
-    monkeypatch.setattr(shutil, "which", lambda name: found)
+def test_nothing_overlaps(make: Callable[[], SmallGraph], chromium: Browser, tmp_path: Path) -> None:
     file = tmp_path / "graph.html"
     file.write_text(f"<!DOCTYPE html><html data-ready=yes><body>{small_graph_svg(make())}</body></html>")
     chromium.open(file.as_uri())

@@ -1,16 +1,11 @@
-"""Lays out a state graph with Graphviz if it is installed, and otherwise in layers (Sugiyama, Tagawa and Toda, 1981).
+"""Lays out a state graph in layers (Sugiyama, Tagawa and Toda, 1981).
 
 An edge gets a dummy vertex in each layer that it crosses, and one of these holds its label, so nothing overlaps.
 """
 
 from __future__ import annotations
 
-import json
-import re
-import shutil
-import subprocess
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import pairwise
 
@@ -19,8 +14,6 @@ import networkx
 from conclave.command.reports.graphs.small_graph import SmallGraph
 
 Point = tuple[float, float]
-_DOT_TIMEOUT_SECONDS = 10.0
-_POINTS_PER_INCH = 72
 
 
 @dataclass(frozen=True)
@@ -75,7 +68,8 @@ class _Box:
     below: list[_Box] = field(default_factory=list)
 
 
-def layered_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
+def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
+    """Return a top-to-bottom layout in which no vertices or labels overlap."""
     if not graph.vertices:
         return GraphLayout((), (), 0.0, 0.0)
 
@@ -230,55 +224,3 @@ def _self_loop(box: _Box) -> EdgeRoute:
     top = box.y - box.height / 2
     points = ((right - 8, top), (right - 6, top - 10), (right + 12, box.y - 4), (right + _ARROWHEAD_LENGTH, box.y))
     return EdgeRoute(points, (right, box.y))
-
-
-def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
-    """Return a top-to-bottom layout in which no vertices or labels overlap, by ``dot`` unless it fails or is slow."""
-    if graph.vertices and (program := shutil.which("dot")):
-        with suppress(OSError, subprocess.SubprocessError, ValueError, KeyError):
-            source = _dot_input(graph, sizes)
-            command = [program, "-Tjson0"]
-            process = subprocess.run(
-                command, input=source, capture_output=True, text=True, timeout=_DOT_TIMEOUT_SECONDS, check=True
-            )
-            return _parse_layout(json.loads(process.stdout), graph)
-    return layered_layout(graph, sizes)
-
-
-def _dot_input(graph: SmallGraph, sizes: BoxSizes) -> str:
-    """Return DOT source in which labels are empty boxes of the right size. One point equals one pixel."""
-    w, h = (points / _POINTS_PER_INCH for points in sizes.vertex)
-    lines = [
-        "digraph {",
-        f'nodesep=0.3; ranksep=0.35; node [shape=box, fixedsize=true, label="", width={w:.3f}, height={h:.3f}];',
-        "edge [arrowsize=0.6];",
-        *(f"{k};" for k in range(len(graph.vertices))),
-        f"{{rank=min; {' '.join(f'{k};' for k, vertex in enumerate(graph.vertices) if vertex.is_initial)}}}",
-    ]
-    for k, (edge, (width, height)) in enumerate(zip(graph.edges, sizes.labels, strict=True)):
-        size = f'WIDTH="{width:.0f}" HEIGHT="{height:.0f}"'
-        label = f', label=<<TABLE BORDER="0" FIXEDSIZE="TRUE" {size}><TR><TD></TD></TR></TABLE>>' if width else ""
-        lines.append(f"{edge.source} -> {edge.target} [id={k}{label}];")
-    return "\n".join([*lines, "}"])
-
-
-def _parse_layout(output: dict[str, object], graph: SmallGraph) -> GraphLayout:
-    *_, width, height = (float(bound) for bound in str(output["bb"]).split(","))
-
-    def point(text: str) -> Point:
-        x, y = text.split(",")
-        return float(x), height - float(y)  # the y axis of Graphviz points up
-
-    objects = output["objects"]
-    edges = output.get("edges", [])
-    assert isinstance(objects, list) and isinstance(edges, list)
-    centers = {int(vertex["name"]): point(vertex["pos"]) for vertex in objects if re.fullmatch(r"\d+", vertex["name"])}
-
-    routes = {}
-    for edge in edges:
-        tip, *points = edge["pos"].split()
-        label = point(edge["lp"]) if "lp" in edge else None
-        routes[int(edge["id"])] = EdgeRoute(tuple(map(point, points)), point(tip.removeprefix("e,")), label)
-
-    ordered = tuple(routes[k] for k in range(len(graph.edges)))
-    return GraphLayout(tuple(centers[k] for k in range(len(graph.vertices))), ordered, width, height)
