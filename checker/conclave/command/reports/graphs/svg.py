@@ -16,8 +16,6 @@ _MAX_LABELED_VERTICES = 40
 _MAX_GROUPS = 16
 """A folded graph with more vertices is too tangled to read."""
 _MAX_VERTEX_CHARS = 32
-_MAX_SMALL_VERTEX_CHARS = 4
-_MAX_FULL_SIZE_VERTICES = 120
 _LEGEND_ROW_HEIGHT = 22
 _STYLES = ("colors.css", "dark.css", "graphs/small_graph.css")
 
@@ -69,8 +67,6 @@ def _fold_key(vertex: GraphVertex) -> str:
 
 def _vertex_size(graph: SmallGraph) -> tuple[float, float]:
     chars = max((len(_vertex_label(vertex)) for vertex in graph.vertices), default=1)
-    if len(graph.vertices) > _MAX_FULL_SIZE_VERTICES:
-        return max(16.0, min(chars, _MAX_SMALL_VERTEX_CHARS) * 6.0 + 6), 16.0
     return max(24.0, min(chars, _MAX_VERTEX_CHARS) * 7.0 + 12), 24.0
 
 
@@ -96,13 +92,12 @@ def _draw_edge(edge: GraphEdge, route: EdgeRoute) -> Markup:
 def _draw_vertex(vertex: GraphVertex, center: tuple[float, float], size: tuple[float, float], color: str) -> Markup:
     x, y = center
     width, height = size
-    is_small = height < 20
 
-    shown = truncate(_vertex_label(vertex), _MAX_SMALL_VERTEX_CHARS if is_small else _MAX_VERTEX_CHARS)
+    shown = truncate(_vertex_label(vertex), _MAX_VERTEX_CHARS)
     parts = [
         element("title", vertex.tooltip),
         element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=height / 2),
-        element("text", shown, x=x, y=y + (3 if is_small else 4)),
+        element("text", shown, x=x, y=y + 4),
     ]
     if vertex.is_terminal:
         left = x - width / 2 - 3
@@ -112,8 +107,7 @@ def _draw_vertex(vertex: GraphVertex, center: tuple[float, float], size: tuple[f
     if vertex.is_initial:
         parts.append(element("path", class_="start", d=f"M{x:g},{y - height / 2 - 16:g} v10 l-3,0 3,5 3,-5 h-3"))
 
-    small = " small" if is_small else ""
-    return element("g", *parts, class_=f"node {color}{small}")
+    return element("g", *parts, class_=f"node {color}")
 
 
 def _legend(graph: SmallGraph, colors: dict[str, str], top: float) -> Iterator[Markup]:
