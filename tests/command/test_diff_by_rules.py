@@ -78,10 +78,10 @@ def test_a_proof_says_how_it_is_known(diff: Diff, before: str, after: str, how: 
     ("before", "after", "shown"),
     [
         ("@rule", "@rule(fair=None)", "arrives: holds → violated"),
-        ("self.x < 40", "self.x < 46", "+ new.py:11  when(self.x < 46)"),
+        ("self.x < 40", "self.x < 46", "small: holds → violated"),
         ("has_moved = True", "has_moved = self.x != 7", "the versions differ in the rule climb"),
         middle("@rule", "@rule(fair='strong')", "may differ in the fairness or parameters of climb"),
-        middle("self.x < 45", "self.x < 35", "+ new.py:20  return self.x < 35"),
+        middle("self.x < 45", "self.x < 35", "small: holds → violated"),
         middle("self.x > 30", "self.x > 41", "arrives: holds → violated"),
         middle("eventually(", "always(", "arrives: holds → violated"),
         middle("Range(50))", "Range(50), initial=46)", "small: holds → violated"),

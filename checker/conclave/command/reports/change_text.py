@@ -10,7 +10,7 @@ from conclave.base.numerals import agreeing, plural
 from conclave.command.reports.outputs.summary import code_block
 from conclave.command.reports.sequence.text import diagram_text
 from conclave.regression.comparing.changed_models import NotCompared
-from conclave.regression.comparing.difference import DistinguishingRun, EnterTree, VersionChange
+from conclave.regression.comparing.difference import EnterTree, VersionChange
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.time_axis import TimeAxis
@@ -116,8 +116,6 @@ def _change_lines(change: VersionChange, detail: Detail) -> Iterator[str]:
             last = run.last if detail is Detail.ALL else _first_of(run.effects, _EFFECTS)
             yield f"  Possible only in the {side} version: {where} {last}"
             yield from _run_lines(run.trace, in_tree, detail, steps)
-            if steps == _STEPS or detail is Detail.ALL:
-                yield from _source_lines(run, side)
             steps = max(steps - len(run.trace), _FURTHER_STEPS)
 
     violations = _new_violations(change)
@@ -156,16 +154,6 @@ def _run_lines(trace: Trace, in_tree: EnterTree, detail: Detail, steps: int) -> 
     if trace.loop_start is not None and trace.loop_start < len(trace):
         lines[-1] += f", and again from step {trace.loop_start + 1}"
     return lines
-
-
-def _source_lines(run: DistinguishingRun, side: str) -> Iterator[str]:
-    lines = run.lines
-    if lines is None:
-        return
-    yield f"    The versions part {'in the last state' if lines.step is None else f'in step {lines.step}'}:"
-    old, new = (lines.own, lines.other) if side == "old" else (lines.other, lines.own)
-    yield from (f"      - {line}" for line in old)
-    yield from (f"      + {line}" for line in new)
 
 
 def _describe_verdict(verdict: Verdict | None) -> str:

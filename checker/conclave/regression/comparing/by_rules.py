@@ -25,9 +25,8 @@ from conclave.language.data.sizes import open_sizes, resized, size_overrides, wi
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
 from conclave.regression.comparing.aimed_runs import parting_runs, with_agreement
-from conclave.regression.comparing.changed_lines import changed_lines
 from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
-from conclave.regression.comparing.difference import BehaviorDifference, DistinguishingRun, EnterTree
+from conclave.regression.comparing.difference import BehaviorDifference, EnterTree
 from conclave.regression.comparing.equivalence import EquivalenceProver
 from conclave.regression.comparing.lockstep import InterpretedVersion, Lockstep
 from conclave.regression.comparing.miter import CompiledVersion, Miter
@@ -208,15 +207,6 @@ class RuleComparison:
         for lockstep in (self._new_leads, self._old_leads):
             if self.difference is None:
                 lockstep.go_on_from(version.values(trace.initial), version.labels(trace))
-
-    def with_lines(self, difference: BehaviorDifference) -> BehaviorDifference:
-        """Add to each run the lines at which the versions part."""
-
-        def add(lockstep: Lockstep, run: DistinguishingRun | None) -> DistinguishingRun | None:
-            return run and replace(run, lines=changed_lines(lockstep, run.trace))
-
-        only_old = add(self._old_leads, difference.only_old)
-        return replace(difference, only_old=only_old, only_new=add(self._new_leads, difference.only_new))
 
 
 def _roomy(version: CompiledVersion) -> Model:

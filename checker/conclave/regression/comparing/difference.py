@@ -62,24 +62,11 @@ class Figure(NamedTuple):
 
 
 @dataclass(frozen=True)
-class ChangedLines:
-    """The lines that only the version of a run executes, and those that only the other one does.
-
-    step: the first step that differs. None if the versions differ in what they observe in the last state.
-    """
-
-    step: int | None
-    own: tuple[str, ...]
-    other: tuple[str, ...]
-
-
-@dataclass(frozen=True)
 class DistinguishingRun:
     """A run that the other version cannot match. ``effects`` describes what one can observe of its last step."""
 
     trace: Trace
     effects: tuple[str, ...]
-    lines: ChangedLines | None = None
 
     @property
     def last(self) -> str:

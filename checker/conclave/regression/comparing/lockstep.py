@@ -92,7 +92,7 @@ class InterpretedVersion:
     def labels(self, run: Path | Trace) -> list[Label]:
         return [self.label(taken.step) for taken in (run.outcomes if isinstance(run, Path) else run.steps)]
 
-    def step(self, state: State, label: Label) -> Step | None:
+    def _step(self, state: State, label: Label) -> Step | None:
         """Return the step with this label, enabled or not. Of the parts of a split rule, prefer an enabled one."""
         rules = [rule for name, rule in self._rules.items() if self.renamed.get(name, name) == label[0]]
         steps = (step for step in self.interpreter.steps(state, rules) if self.label(step) == label)
@@ -101,7 +101,7 @@ class InterpretedVersion:
         return next(steps, None)
 
     def _take(self, state: State, label: Label) -> StepOutcome | None:
-        step = self.step(state, label)
+        step = self._step(state, label)
         return None if step is None else self.interpreter.perform(state, step)
 
     def follow(self, initial: State, labels: Iterable[Label], skips: bool = False) -> Path:
@@ -212,26 +212,26 @@ class Lockstep:
         for outcome in outcomes:
             check_deadlines()
             longer = Path(path.initial, [*path.outcomes, outcome])
-            if self.found is None and self.first_divergence(longer) is not None:
+            if self.found is None and self._diverges(longer):
                 with leader.entered():
                     longer = leader.extend(longer, self._random, _MAX_STEPS // 2)
                 self._try(longer)
 
-    def echo(self, path: Path) -> Path:
+    def _echo(self, path: Path) -> Path:
         """Return the follower's run with the same steps, as far as they are enabled."""
         with self.follower.entered():
             initial = self.follower.nearest_initial(self.leader.values(path.initial))
             return self.follower.follow(initial, self.leader.labels(path))
 
-    def first_divergence(self, path: Path) -> int | None:
-        """Return the number of the first step that the follower lacks, or after which a shared variable differs."""
-        echo = self.echo(path)
-        for position, (own, other) in enumerate(zip(path.states, echo.states, strict=False)):
+    def _diverges(self, path: Path) -> bool:
+        """Return whether the follower lacks a step, or a shared variable differs after one."""
+        echo = self._echo(path)
+        for own, other in zip(path.states, echo.states, strict=False):
             if own != other:
                 values = self.follower.values(other)
                 if any(values.get(name, text) != text for name, text in self.leader.values(own).items()):
-                    return position
-        return _first_missing(path, echo)
+                    return True
+        return _lacks_step(path, echo)
 
     def _try(self, path: Path) -> None:
         if _needs_room(path.fault):
@@ -246,8 +246,8 @@ class Lockstep:
 
     def _looks_different(self, path: Path) -> bool:
         """Return whether the same steps look different in the follower."""
-        echo = self.echo(path)
-        if _first_missing(path, echo) is not None:
+        echo = self._echo(path)
+        if _lacks_step(path, echo):
             return True
         with self.leader.entered():
             observations = list(map(self.leader.observe, path.states))
@@ -259,7 +259,7 @@ class Lockstep:
         with self.leader.entered():
             shorter = self.leader.follow(path.initial, labels[:first] + labels[end:], skips=True)
         # Comparing states is much cheaper than observing them.
-        has_lost_cause = self.first_divergence(shorter) is None and self.first_divergence(path) is not None
+        has_lost_cause = not self._diverges(shorter) and self._diverges(path)
         if has_lost_cause or _needs_room(shorter.fault) or not self._looks_different(shorter):
             return None
         return self._confirm(shorter)
@@ -287,8 +287,6 @@ class Lockstep:
         return path
 
 
-def _first_missing(path: Path, echo: Path) -> int | None:
-    """Return the number of the step that is disabled in ``echo``, or that fails in only one of the runs."""
-    if len(path.outcomes) == len(echo.outcomes) and len(path.states) == len(echo.states):
-        return None
-    return min(len(path.states), len(echo.states))
+def _lacks_step(path: Path, echo: Path) -> bool:
+    """Return whether a step is disabled in ``echo``, or fails in only one of the runs."""
+    return len(path.outcomes) != len(echo.outcomes) or len(path.states) != len(echo.states)

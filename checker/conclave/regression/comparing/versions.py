@@ -231,11 +231,9 @@ class _Comparison:
         old = replace(self._old, model=before.model)
         new = replace(self._new, model=after.model)
         difference = behavior_difference(old, new, self._visible, in_old=self._in_old, in_new=self._in_new)
-        if self._rules is not None:
-            if difference.unknown:
-                reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
-                difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
-            difference = self._rules.with_lines(difference)
+        if self._rules is not None and difference.unknown:
+            reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
+            difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
         evidence = "by ticks" if count_zones(before, after) else f"by {plural(_count_states(before, after), 'state')}"
         if has_default_stall(before.model):
             evidence += f"; for stalls up to {longest_stall(before.model)}"
@@ -300,8 +298,8 @@ class _Comparison:
         if self._proof:
             return self._proved()
 
-        if self._rules is not None and self._found is not None:
-            return self._with_quick_verdicts(self._rules.with_lines(self._found))
+        if (found := self._found) is not None:
+            return self._with_quick_verdicts(found)
 
         after = self._check(replace(self._new, deadline=self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
         before = self._check(replace(self._old, deadline=self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
