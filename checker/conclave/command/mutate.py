@@ -1,7 +1,6 @@
 """``conclave mutate MODEL``: mutation testing, which measures whether a suite catches mistakes in a model."""
 
 import argparse
-import sys
 from contextlib import suppress
 
 from conclave.base.errors import UsageError
@@ -29,7 +28,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
-    from conclave.command.progress import load_kernels
+    from conclave.command.progress import StatusLine, load_kernels
     from conclave.command.reports.mutants_text import mutants_text
     from conclave.language.parameter_text import parse_parameters
     from conclave.regression.comparing.mutants import mutants_of
@@ -65,6 +64,7 @@ def run(args: argparse.Namespace) -> int:
     load_kernels(quiet=False)
 
     results: list[MutantResult] = []
+    status = StatusLine()
     with suppress(KeyboardInterrupt):
         arriving = run_mutants(
             args.model,
@@ -76,7 +76,8 @@ def run(args: argparse.Namespace) -> int:
         )
         for result in arriving:
             results.append(result)
-            _show_progress(len(results), len(mutants))
+            status.show(f"{len(results)} of {len(mutants)}")
+    status.clear()
 
     # After Ctrl-C, the report still lists every mutant.
     tried = {result.mutant for result in results}
@@ -86,9 +87,3 @@ def run(args: argparse.Namespace) -> int:
     if any(result.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for result in results):
         return EXIT_FAILED
     return EXIT_OK
-
-
-def _show_progress(done: int, total: int) -> None:
-    if sys.stderr.isatty():
-        end = "" if done < total else "\r\x1b[K"  # the last count erases itself
-        print(f"\r{done} of {total} ", end=end, file=sys.stderr, flush=True)

@@ -206,7 +206,7 @@ class ProgressCounter:
     def __init__(self, total: int) -> None:
         self._total = total
         self._done = 0
-        self._is_shown = _can_overwrite()
+        self._line = StatusLine()
 
     def __enter__(self) -> ProgressCounter:
         self.show(0)
@@ -219,12 +219,8 @@ class ProgressCounter:
 
     def show(self, done: int) -> None:
         self._done = done
-        if self._is_shown:
-            sys.stdout.flush()
-            sys.stderr.write(f"{done} of {self._total} ")
-            sys.stderr.flush()
+        sys.stdout.flush()
+        self._line.show(f"{done} of {self._total}")
 
     def clear(self) -> None:
-        if self._is_shown:
-            sys.stderr.write(_CLEAR_LINE)
-            sys.stderr.flush()
+        self._line.clear()

@@ -87,7 +87,6 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
         results = check_changed(configurations, shared, args.threads)
         for done, (result, cell) in enumerate(zip(results, grid.cells.values(), strict=True), 1):
             cell.result = result
-            counter.clear()
             counter.show(done)
 
 
