@@ -6,6 +6,7 @@ a phone, whole and folded, and the states are embedded as JSON. ``player.js`` on
 the selected step. A trace of programs gets the player of ``timeline/page.py`` instead.
 """
 
+from collections.abc import Mapping, Sequence
 from functools import partial
 
 from conclave.base.numerals import in_units
@@ -13,8 +14,8 @@ from conclave.command.reports.failed_proof import failed_proof_markup
 from conclave.command.reports.false_parts import false_parts_markup
 from conclave.command.reports.flow import MessageFlow, idle_steps, message_flow
 from conclave.command.reports.folding import routine_steps
-from conclave.command.reports.markup import EMPTY, Markup, element, embedded_json, join
-from conclave.command.reports.page import paragraph
+from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, embedded_json, join, resource
+from conclave.command.reports.page import html_page, paragraph
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
 from conclave.command.reports.sequence.svg import draw_sequence
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
@@ -28,6 +29,8 @@ from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
 
+UNKNOWN_ID = "\0id\0"
+"""Stands for the id of a section, which the process of a row of faults does not know."""
 _MIN_FOLDED_STEPS = 2
 _AUTO_FOLD_STEPS = 16
 """Longer traces start out folded if they have irrelevant steps."""
@@ -36,6 +39,28 @@ HEIGHT = 140
 MARGIN = 36
 MAX_BARS = 60
 PALE_BARS_NOTE = "; pale: with the best scheduler"
+
+
+def evidence_page(title: str, body: Markup, style: str = "", frame_scripts: Sequence[str] = ()) -> str:
+    """Return a page that shows one section of evidence at a time."""
+    script = resource("player.js", "timeline/timeline.js", "report.js")
+    style = resource("timeline/timeline.css") + style
+    return html_page(f"{title}: Conclave", body, script, style=style, frame_scripts=frame_scripts)
+
+
+def lazy_sections(contents: Mapping[str, tuple[Markup, Markup]], first_id: str) -> Markup:
+    """Return a section for each id, heading and body. The bodies are compressed together, until first viewed."""
+    if not contents:
+        return EMPTY
+
+    bundle = f"bundle-{next(iter(contents))}"
+    sections = []
+    bodies = []
+    for id_, (heading, body) in contents.items():
+        loading = {"data_first": id_ == first_id, "data_bundle": bundle}
+        sections.append(element("section", heading, class_="evidence", id=id_, **loading))
+        bodies.append(element("div", Markup(body.replace(UNKNOWN_ID, id_)), data_of=id_))
+    return join([*sections, element("div", compressed_markup(join(bodies)), id=bundle, hidden=True)])
 
 
 def outcome_badge(

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple
 
-from conclave.command.reports.evidence import evidence_body, outcome_badge
-from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
-from conclave.command.reports.page import html_page, paragraph, slug, warning_boxes
+from conclave.command.reports.evidence import UNKNOWN_ID, evidence_body, evidence_page, lazy_sections, outcome_badge
+from conclave.command.reports.markup import EMPTY, Markup, element, join
+from conclave.command.reports.page import paragraph, slug, warning_boxes
 from conclave.command.reports.run_page import statistics_section
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.verdict import Outcome, Run
@@ -14,8 +14,6 @@ from conclave.semantics.results.verdict import Outcome, Run
 EVIDENCE = "evidence"
 """The key of a row's ``Evidence`` in ``FaultRow.rendered``."""
 
-_ID = "\0id\0"
-"""Stands for the id of a section, which the process of a row does not know."""
 _STYLE = """
 .faults { width: 100%; max-width: 75em; margin: 10px 0; }
 .faults tr { border-top: 1px solid var(--faint); }
@@ -49,40 +47,28 @@ def render_evidence(run: Run) -> Evidence:
             statistics_section(run),
         ]
     )
-    return Evidence({verdict.property: str(evidence_body(verdict, _ID)) for verdict in failed}, str(overview))
+    return Evidence({verdict.property: str(evidence_body(verdict, UNKNOWN_ID)) for verdict in failed}, str(overview))
 
 
 def fault_report(table: FaultTable) -> str:
-    first = next((k for k, row in enumerate(table.rows) if row.violations), 0)
+    rows = {f"{k}-{slug(row.fault)}": row for k, row in enumerate(table.rows, 1)}
+    first_id = min(rows, key=lambda row_id: not rows[row_id].violations, default="")
     table_row = partial(_table_row, has_outages=any(row.outage for row in table.rows))
     body = element(
         "main",
         element("h1", f"Which faults does {table.title} survive?"),
         paragraph(table.summary + (" (interrupted)" if table.interrupted else ""), "reason"),
         warning_boxes(table.warnings),
-        element("table", element("tbody", *map(table_row, table.rows, _row_ids(table))), class_="faults"),
+        element("table", element("tbody", *map(table_row, rows.values(), rows)), class_="faults"),
         *(paragraph(f"{line[0].upper()}{line[1:]}", "muted") for line in table.coverage),
         *(
             paragraph(f"Not tried: {', '.join(names)} ({why})", "muted")
             for why, names in table.not_tried_by_reason.items()
         ),
         *(paragraph(f"Note: {note}", "muted") for note in table.notes),
-        *(
-            _sections(row, id_, k == first)
-            for k, (row, id_) in enumerate(zip(table.rows, _row_ids(table), strict=True))
-        ),
+        *(_sections(row, row_id, first_id) for row_id, row in rows.items()),
     )
     return evidence_page(f"Faults of {table.title}", body, _STYLE)
-
-
-def evidence_page(title: str, body: Markup, style: str) -> str:
-    """Return a page whose body has ``lazy_sections``."""
-    script = resource("player.js", "timeline/timeline.js", "report.js")
-    return html_page(f"{title}: Conclave", body, script, style=resource("timeline/timeline.css") + style)
-
-
-def _row_ids(table: FaultTable) -> list[str]:
-    return [f"{k}-{slug(row.fault)}" for k, row in enumerate(table.rows, 1)]
 
 
 def _section_ids(row: FaultRow, row_id: str) -> list[str]:
@@ -110,21 +96,8 @@ def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
     )
 
 
-def _sections(row: FaultRow, row_id: str, is_first: bool) -> Markup:
-    return lazy_sections(dict(zip(_section_ids(row, row_id), _contents(row), strict=True)), is_first)
-
-
-def lazy_sections(contents: dict[str, tuple[Markup, Markup]], is_first: bool) -> Markup:
-    """Return a section for each id, heading and body. The bodies are compressed together, until first viewed."""
-    row_id = next(iter(contents))
-    bundle = f"bundle-{row_id}"
-    sections = []
-    bodies = []
-    for id_, (heading, body) in contents.items():
-        loading = {"data_first": is_first and id_ == row_id, "data_bundle": bundle}
-        sections.append(element("section", heading, class_="evidence", id=id_, **loading))
-        bodies.append(element("div", Markup(body.replace(_ID, id_)), data_of=id_))
-    return join([*sections, element("div", compressed_markup(join(bodies)), id=bundle, hidden=True)])
+def _sections(row: FaultRow, row_id: str, first_id: str) -> Markup:
+    return lazy_sections(dict(zip(_section_ids(row, row_id), _contents(row), strict=True)), first_id)
 
 
 def _contents(row: FaultRow) -> Iterator[tuple[Markup, Markup]]:

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from conclave.checking.shrinking.simplification import simplify_traces
-from conclave.command.reports.evidence import outcome_badge
-from conclave.command.reports.fault_page import evidence_page, lazy_sections, render_evidence
+from conclave.command.reports.evidence import evidence_page, lazy_sections, outcome_badge
+from conclave.command.reports.fault_page import render_evidence
 from conclave.command.reports.markup import Markup, element, join
 from conclave.command.reports.page import paragraph
 from conclave.regression.suites.grid import Cell, Grid
@@ -31,7 +31,7 @@ def grid_report(grid: Grid, remarks: Sequence[str]) -> str:
         element("h1", grid.title),
         element("div", element("table", element("tbody", head, *rows)), class_="grid"),
         *(paragraph(remark, "muted") for remark in remarks),
-        *(lazy_sections(_contents(cell, ids[cell.label]), is_first=cell is first) for cell in cells),
+        *(lazy_sections(_contents(cell, ids[cell.label]), ids[first.label]) for cell in cells),
     )
     return evidence_page(grid.title, body, _STYLE)
 

@@ -12,10 +12,17 @@ from itertools import groupby
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
-from conclave.command.reports.evidence import evidence_body, outcome_badge, probability_section, property_chip
-from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
+from conclave.command.reports.evidence import (
+    evidence_body,
+    evidence_page,
+    lazy_sections,
+    outcome_badge,
+    probability_section,
+    property_chip,
+)
+from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
-from conclave.command.reports.page import html_page, paragraph, slug, warning_boxes
+from conclave.command.reports.page import paragraph, slug, warning_boxes
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.command.reports.text import describe_cost
@@ -26,8 +33,6 @@ from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, RuleStatis
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import doc_summary, format_position
 
-_SCRIPTS = ("player.js", "timeline/timeline.js", "report.js")
-_STYLE = "timeline/timeline.css"
 _MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
 
@@ -61,13 +66,7 @@ def run_report(run: Run) -> str:
         statistics_section(run, is_open=run.holds),
         EMPTY if explorer is None else explorer.markup,
     )
-    return html_page(
-        f"{run.title}: Conclave",
-        body,
-        resource(*_SCRIPTS),
-        style=resource(_STYLE),
-        frame_scripts=explorer_scripts(explorer),
-    )
+    return evidence_page(run.title, body, frame_scripts=explorer_scripts(explorer))
 
 
 def evidence_ids(run: Run, prefix: str = "") -> list[str]:
@@ -228,6 +227,7 @@ def suite_report(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
 
     explorers = _explorers(rows)
+    first_id = _first_shown(rows, ids)
     body = element(
         "main",
         element("h1", _TITLE),
@@ -235,16 +235,10 @@ def suite_report(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
         warning_boxes(suite_warnings(rows)),
         _matrix(rows, properties, ids),
         _matrix_legend(rows),
-        _sections(rows, ids, explorers),
+        *(lazy_sections(contents, first_id) for contents in map(_contents, rows, ids, explorers)),
         *(explorer.markup for explorer in explorers if explorer is not None),
     )
-    return html_page(
-        f"{_TITLE}: Conclave",
-        body,
-        resource(*_SCRIPTS),
-        style=resource(_STYLE),
-        frame_scripts=explorer_scripts(*explorers),
-    )
+    return evidence_page(_TITLE, body, frame_scripts=explorer_scripts(*explorers))
 
 
 def _explorers(rows: Sequence[SuiteRow]) -> list[EmbeddedExplorer | None]:
@@ -314,35 +308,22 @@ def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
     return element("div", *parts, class_="legend")
 
 
-def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[EmbeddedExplorer | None]) -> Markup:
-    """Return a section for each cell. A trace shared by several properties of a row is drawn once and linked.
+def _contents(row: SuiteRow, ids: list[str], explorer: EmbeddedExplorer | None) -> dict[str, tuple[Markup, Markup]]:
+    """Return the heading and body of each cell's section. A trace that several share is drawn once and linked."""
+    contents = {}
+    drawn: dict[tuple[object, ...], Markup] = {}  # for each trace, a link to the section that draws it
+    for verdict, section_id in zip(row.verdicts, ids, strict=True):
+        same_run = EMPTY
+        if verdict.trace is not None:
+            key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
+            same_run = drawn.get(key, EMPTY)
+            drawn.setdefault(key, element("a", verdict.property, href=f"#{section_id}"))
 
-    The bodies of a row are compressed together, because they are mostly identical. The page loads them on first view.
-    """
-    parts: list[Markup] = []
-    first = _first_shown(rows)
-    for k, row in enumerate(rows):
-        drawn: dict[tuple[object, ...], Markup] = {}  # for each trace, a link to the section that draws it
-        bundle = f"bundle-{k + 1}"
-        bodies: list[Markup] = []
-        for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
-            same_run = EMPTY
-            if verdict.trace is not None:
-                key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
-                same_run = drawn.get(key, EMPTY)
-                drawn.setdefault(key, element("a", verdict.property, href=f"#{section_id}"))
-
-            badge = outcome_badge(verdict, expected=not row.differences_of(verdict.property))
-            heading = element("h2", f"{row.title}: {verdict.property} ", badge)
-            loading = {"data_first": (k, verdict.property) == first, "data_bundle": bundle}
-            parts.append(element("section", heading, class_="evidence", id=section_id, **loading))
-
-            details = _expectation_details(row, verdict)
-            body = evidence_body(verdict, section_id, explorers[k], extra=details, same_run=same_run)
-            bodies.append(element("div", body, data_of=section_id))
-
-        parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))
-    return join(parts)
+        badge = outcome_badge(verdict, expected=not row.differences_of(verdict.property))
+        heading = element("h2", f"{row.title}: {verdict.property} ", badge)
+        details = _expectation_details(row, verdict)
+        contents[section_id] = heading, evidence_body(verdict, section_id, explorer, extra=details, same_run=same_run)
+    return contents
 
 
 def _expectation_details(row: SuiteRow, verdict: Verdict) -> Markup:
@@ -362,14 +343,11 @@ def _expectation_details(row: SuiteRow, verdict: Verdict) -> Markup:
     return join([environment, notes, statistics])
 
 
-def _first_shown(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
-    """Return the row and property to show first, preferring differences and then verdicts with a trace."""
-    ranks = [
-        (not row.differences_of(verdict.property), verdict.trace is None, k, verdict.property)
+def _first_shown(rows: Sequence[SuiteRow], ids: list[list[str]]) -> str:
+    """Return the id of the section to show first, preferring differences and then verdicts with a trace."""
+    ranks = {
+        section_id: (not row.differences_of(verdict.property), verdict.trace is None, k, verdict.property)
         for k, row in enumerate(rows)
-        for verdict in row.verdicts
-    ]
-    if not ranks:
-        return None
-    _, _, row_index, property_name = min(ranks)
-    return row_index, property_name
+        for verdict, section_id in zip(row.verdicts, ids[k], strict=True)
+    }
+    return min(ranks, key=ranks.__getitem__, default="")
