@@ -117,7 +117,6 @@ class _FunctionBody:
         self.lines: list[str] = []
         self.emit = self.lines.append
         self.named: dict[Expr, str] = {}
-        self.text_of: dict[Expr, str] = {}
 
     def function(self, result: object, parameters: str = "s") -> str:
         return f"{parameters}=>{{{''.join(f'{line};' for line in self.lines)}return {result}}}"
@@ -140,9 +139,8 @@ class _FunctionBody:
             if not expr.is_const and (uses[expr] > 1 or depth > _MAX_INLINED_DEPTH):
                 name = f"v{len(self.named)}"
                 self.emit(f"const {name}={text}")
-                self.named[expr] = self.text_of[expr] = name
+                self.named[expr] = name
             else:
-                self.text_of[expr] = text
                 inlined[expr] = text, depth
 
         return [self.named.get(root) or inlined[root][0] for root in roots]
@@ -164,8 +162,6 @@ class _FunctionBody:
 
         if op is Op.AND or op is Op.OR:
             return f"({('&&' if op is Op.AND else '||').join(args)})"
-        if op in (Op.EQ, Op.LT, Op.LE) and (comparison := self._length_comparison(expr)):
-            return comparison
         if op is Op.EQ:
             if expr.args[0].kind is Sort.INT:
                 return f"({args[0]}=={args[1]})"
@@ -197,29 +193,6 @@ class _FunctionBody:
         if op is Op.CONCAT:
             return self._concat(expr, args, fits_int32)
         return self._queue(expr, args)
-
-    def _length_comparison(self, expr: Expr) -> str:
-        """Compare a packed queue's length with a constant, using that a longer queue is a larger number."""
-        left, right = expr.args
-        if not ((left.op is Op.LENGTH and right.is_const) or (right.op is Op.LENGTH and left.is_const)):
-            return ""
-
-        if left.op is Op.LENGTH:
-            length = left
-            bound = right.data
-        else:
-            length = right
-            bound = left.data
-        bits, packed = queue_encoding(*Terms.shape(length.args[0]))
-        if not packed or bound < 0:
-            return ""
-
-        queue = self.text_of[length.args[0]]
-        if expr.op is Op.EQ:
-            return f"({queue}==1)" if bound == 0 else f"(31-Math.clz32({queue})=={bits * bound})"
-        if length is left:  # Upper bound on the length.
-            return f"({queue}<{1 << min(bits * (bound + (expr.op is Op.LE)), 31)})"
-        return f"({queue}>={1 << min(bits * (bound + (expr.op is Op.LT)), 31)})"
 
     def _pick(self, expr: Expr, args: list[str]) -> str:
         index = args[0]
