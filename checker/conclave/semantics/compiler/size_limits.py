@@ -1,15 +1,15 @@
 """Rejects early a model that would take too long to compile, and suggests the largest size that would work.
 
 ``compile_limits`` first counts the rule instances and the size of a state. If one is too large, bisection finds a
-parameter value that fits. It then meters the compilation (``meter.py``), and at two thresholds compiles small
-instances of the model to extrapolate the total. The limits count work and not seconds, so the outcome is the same on
+parameter value that fits. It then meters the compilation (``meter.py``).
+The limits count work and not seconds, so the outcome is the same on
 every machine. ``too_many_initial`` is the corresponding test for the initial states of an explicit search.
 """
 
 import math
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
@@ -34,28 +34,12 @@ MAX_STATE_SIZE = 1_000_000
 MAX_COMPILE_WORK = 8_000_000
 """Limit on the work of the compiler, unless the user has set a time limit. A fast core does it in a minute."""
 
-_MANY_CELLS = 20_000
-"""With more cells than this, the compile time is estimated before compiling starts."""
-
-_TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
-
-
-class _Estimate(NamedTuple):
-    start: int
-    trial_work: int
-    margin: float
-
-
-_ESTIMATES = (_Estimate(400_000, 50_000, 2.0), _Estimate(1_600_000, 250_000, 1.0))
-"""Small sizes understate the growth in work, so the second estimate tries larger ones."""
-
 
 @contextmanager
-def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
-    """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
+def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
+    """Raise ``UsageError`` if the model is too large, or if the block compiles for too long.
 
     If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
-    ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
     """
     for rule in model.rules:
         steps = _count_instances(model, rule)
@@ -74,21 +58,12 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
         yield
         return
 
-    if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
-        _check_estimate(model, trial, _ESTIMATES[0])
-    estimates = [*_ESTIMATES]
-
-    def review() -> None:
-        if not estimates:
-            raise UsageError(
-                "the model is too large to compile: choose smaller parameters, or wait for it with --seconds"
-            )
-        _check_estimate(model, trial, estimates.pop(0))
-        total.limit = estimates[0].start if estimates else MAX_COMPILE_WORK
-
-    total = Meter(estimates[0].start, review)
-    with metered(total):
+    with metered(Meter(MAX_COMPILE_WORK, _refuse_more_work)):
         yield
+
+
+def _refuse_more_work() -> None:
+    raise UsageError("the model is too large to compile: choose smaller parameters, or wait for it with --seconds")
 
 
 def initial_candidates(model: Model) -> "Candidates | None":
@@ -124,43 +99,6 @@ def too_many_initial(model: Model, with_remedy: bool = True) -> str:
     if not with_remedy:
         return problem
     return f"{problem}; {_remedy(model, _is_enumerable)}"
-
-
-def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
-    """Count the work for smaller sizes, extrapolate, and raise ``UsageError`` if the result is too much."""
-    names = _size_parameters(model)
-    name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
-    if name is None:
-        return
-
-    tried: list[tuple[int, float]] = []
-    for size in _TRIAL_SIZES:
-        if size >= model.parameters[name] or sum(work for _, work in tried) > estimate.trial_work:
-            break
-        try:
-            with metered(Meter(work=1)) as meter:
-                trial(_resized(model, name, size))
-        except ConclaveError:  # the model does not support this size
-            continue
-        tried.append((size, meter.work))
-    if len(tried) < 2:
-        return
-
-    # Extrapolate from the two largest trials. The ratio must exceed 1, since its logarithm is a divisor.
-    (small, small_work), (large, large_work) = tried[-2:]
-    ratio = max(1.01, large_work / small_work)
-    wanted = model.parameters[name]
-    work = large_work * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
-    if estimate.margin * work > MAX_COMPILE_WORK:
-        # This is an upper bound on the size that fits.
-        headroom = max(1.0, MAX_COMPILE_WORK / 2 / large_work)
-        fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
-        seconds = 60 * work / MAX_COMPILE_WORK
-        duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
-        raise UsageError(
-            f"{name}={wanted} is too large: to compile the model would take {duration} or more; "
-            f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"
-        )
 
 
 def _state_size(model: Model) -> int:
