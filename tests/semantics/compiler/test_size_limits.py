@@ -1,4 +1,4 @@
-"""Models that are too large say so at once, and which size would do."""
+"""Models that are too large are refused, with a remedy."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ class Wide(Model):
 """
 
 
-@pytest.mark.parametrize("n", [50, 300])
+@pytest.mark.parametrize("n", [11, 300])
 def test_too_many_initial_states(n: int) -> None:
     """10! are fewer than ten million, and 11! are more."""
-    with pytest.raises(UsageError, match="the largest n that would do is n=10"):
+    with pytest.raises(UsageError, match="ten million initial states.* choose smaller parameters"):
         check(ChangRoberts, n=n, engine="explorer")
 
 
 def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
     (tmp_path / "wide.py").write_text(WIDE)
-    with pytest.raises(UsageError, match=r"jump has 1 000 000 choices .* is size=500"):
+    with pytest.raises(UsageError, match=r"jump has 1 000 000 choices .* smaller types"):
         check(str(tmp_path / "wide.py"))
 
 
@@ -55,7 +55,7 @@ def test_a_model_that_takes_too_long_to_compile(monkeypatch: pytest.MonkeyPatch)
 @pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])
 def test_links_with_a_capacity_of_billions(n: int, seconds: float | None) -> None:
     """The room doubles with each node: nobody has the memory to list it, whatever time there is."""
-    with pytest.raises(UsageError, match=r"room for more than 1 000 000 numbers.* the largest n that would do is n=13"):
+    with pytest.raises(UsageError, match=r"room for more than 1 000 000 numbers.* less capacity"):
         check(Bully, n=n, seconds=seconds)
 
 

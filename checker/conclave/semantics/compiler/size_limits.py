@@ -1,18 +1,16 @@
-"""Rejects early a model that would take too long to compile, and suggests the largest size that would work.
+"""Rejects a model that is too large to compile, or whose initial states are too many to list.
 
-``compile_limits`` first counts the rule instances and the size of a state. If one is too large, bisection finds a
-parameter value that fits. It then meters the compilation (``meter.py``).
-The limits count work and not seconds, so the outcome is the same on
-every machine. ``too_many_initial`` is the corresponding test for the initial states of an explicit search.
+``compile_limits`` first counts the rule instances and the size of a state, and then meters the compilation
+(``meter.py``). The limits count work and not seconds, so the outcome is the same on every machine.
 """
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline
-from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.language.classes.model_state import FEW_COMBINATIONS
 from conclave.language.data.ever_sent import SentSetType
@@ -34,6 +32,8 @@ MAX_STATE_SIZE = 1_000_000
 MAX_COMPILE_WORK = 8_000_000
 """Limit on the work of the compiler, unless the user has set a time limit. A fast core does it in a minute."""
 
+TOO_MANY_INITIAL = "there are more than ten million initial states, too many to search one by one"
+
 
 @contextmanager
 def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
@@ -44,15 +44,12 @@ def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
     for rule in model.rules:
         steps = _count_instances(model, rule)
         if steps > MAX_INSTANCES:
-            remedy = _remedy(model, lambda small: all(_count_instances(small, r) <= MAX_INSTANCES for r in small.rules))
             problem = f"the rule {rule.name} has {format_count(steps)} choices of its parameters, too many to compile"
-            raise UsageError(f"{problem}; {remedy}")
+            raise UsageError(f"{problem}; give them smaller types, or split the rule")
 
     if _state_size(model) > MAX_STATE_SIZE:
-        remedy = _remedy(model, lambda resized: _state_size(resized) <= MAX_STATE_SIZE)
-        raise UsageError(
-            f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile; {remedy}"
-        )
+        problem = f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile"
+        raise UsageError(f"{problem}; choose smaller parameters, or give links less capacity")
 
     if deadline.seconds is not None:
         yield
@@ -81,59 +78,19 @@ def count_candidates(model: Model) -> int:
     return count_initial(model) if candidates is None else len(candidates)
 
 
-def _is_enumerable(model: Model) -> bool:
-    return count_initial(model) <= MAX_INITIAL or count_candidates(model) <= MAX_INITIAL
+def too_many_initial(model: Model) -> bool:
+    return count_initial(model) > MAX_INITIAL and count_candidates(model) > MAX_INITIAL
 
 
 def require_enumerable_initial(model: Model) -> None:
-    if problem := too_many_initial(model):
-        raise UsageError(f"{problem}, or use --engine auto")
-
-
-def too_many_initial(model: Model, with_remedy: bool = True) -> str:
-    """Return a message with a remedy if the initial states are too many to enumerate, else an empty string."""
-    if _is_enumerable(model):
-        return ""
-
-    problem = "there are more than ten million initial states, too many to search one by one"
-    if not with_remedy:
-        return problem
-    return f"{problem}; {_remedy(model, _is_enumerable)}"
+    if too_many_initial(model):
+        raise UsageError(f"{TOO_MANY_INITIAL}; choose smaller parameters, or use --engine auto")
 
 
 def _state_size(model: Model) -> int:
     """Return the number of integers in a state, counting queues at full capacity."""
     leaves = (leaf for value_type in model.variables.values() for leaf in value_type.leaves)
     return sum(leaf.capacity if isinstance(leaf, FifoLeaf) else 1 for leaf in leaves)
-
-
-def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
-    """Suggest the largest value of one parameter for which ``fits`` holds, found by bisection."""
-    for name in sorted(_size_parameters(model), key=lambda name: name != "n"):
-        low = 0
-        high = int(model.parameters[name])
-        while high - low > 1:
-            middle = (low + high) // 2
-            try:
-                is_small = fits(_resized(model, name, middle))
-            except ConclaveError:
-                is_small = False
-            if is_small:
-                low = middle
-            else:
-                high = middle
-
-        if low:
-            return f"the largest {name} that would do is {name}={low}"
-    return "choose smaller parameters"
-
-
-def _size_parameters(model: Model) -> list[str]:
-    return [name for name, value in model.parameters.items() if type(value) is int and value > 1]
-
-
-def _resized(model: Model, name: str, size: int) -> Model:
-    return type(model)(**{**model.parameters, name: size})
 
 
 def _count_instances(model: Model, rule: Rule) -> int:

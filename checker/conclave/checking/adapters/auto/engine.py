@@ -23,7 +23,7 @@ from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.compiler.size_limits import too_many_initial
+from conclave.semantics.compiler.size_limits import TOO_MANY_INITIAL, too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run
@@ -93,5 +93,5 @@ def _check_with_solvers(request: Request) -> Run:
         request = replace(request, deadline=Deadline(SOLVER_SECONDS))
     result = answer(check_with_open_sizes, replace(request, options={TRY_PROOFS.name: True}), BOUNDED)
     result = with_skipped_properties(request, BOUNDED, result)
-    problem = too_many_initial(request.model, with_remedy=any(verdict.cause for verdict in result.verdicts))
-    return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))
+    remedy = "; choose smaller parameters" if any(verdict.cause for verdict in result.verdicts) else ""
+    return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {TOO_MANY_INITIAL}{remedy}"))
