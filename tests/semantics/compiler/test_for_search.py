@@ -9,9 +9,7 @@ from typing import Any
 
 import pytest
 
-from conclave.base.errors import ModelMistake
 from conclave.engines.search import exploration
-from conclave.semantics.compiler import compile as compiler
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from tests.generation.drawing import strategy_of
@@ -106,22 +104,6 @@ def test_progress_names_the_rule_and_its_instances(monkeypatch: pytest.MonkeyPat
     assert "compiling the rule choose (2 187 instances)" in {report.activity for report in reports}
 
 
-@pytest.mark.parametrize(
-    "mistake",
-    [
-        "    @rule\n    def last(self):\n        when(self.box[0])\n        self.x = {1}\n",
-        "    @invariant\n    def wrong(self):\n        return self.x == (1, 2)\n",
-    ],
-)
-def test_a_mistake_is_reported_before_the_slow_rule(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
-    monkeypatch.setattr(compiler, "_SLOW_SECONDS", -1)
-    executed: list[int] = []
-    with pytest.raises(ModelMistake):
-        compile_model(load(CHOICE + mistake), on_rule=lambda _, instances: executed.append(instances))
-    assert not executed
-
-
-def test_a_mistake_in_dead_code_does_not_depend_on_the_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(compiler, "_SLOW_SECONDS", -1)
+def test_a_mistake_in_dead_code_is_not_reported() -> None:
     dead = "    @rule\n    def last(self):\n        when(self.box[2])\n        self.x = {1}\n"
     assert compile_model(load(CHOICE + dead), for_search=True).instances

@@ -9,14 +9,12 @@ For an explicit-state search, the same fixed point also finds the elements that 
 
 from __future__ import annotations
 
-import math
-import time
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import compress, groupby, islice, takewhile
+from itertools import compress, groupby, islice
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
@@ -82,12 +80,6 @@ from conclave.semantics.transitions.system import CutOffStep, Instance, LabelBlo
 
 _MAX_POSSIBLE_ELEMENTS = 12
 """A set in which more elements than this can occur is assumed to contain any element."""
-
-_SLOW_SECONDS = 4.0
-"""Processor time after which a sample of the rules and the properties are checked for mistakes (in about 1 s)."""
-
-_SAMPLE_SIZE = 20
-_SAMPLE_SECONDS = 1.0
 
 _ATTEMPTS_PER_RULE = 3
 """How many instances of each rule are executed to collect mistakes."""
@@ -166,7 +158,6 @@ class Compiler:
         self.cells.meter = meter or Meter()
         self.cells.possible_bits = {cell: self.constants[cell] for cell in sparse_cells if cell in self.constants}
 
-        self._slow_at = self.cells.meter.clock() + _SLOW_SECONDS if terms is None else math.inf
         self.mistakes: list[ModelMistake] | None = None
         """See ``Evaluator.mistakes``."""
         self.horizons: dict[Candidate, tuple[dict[Limit, Expr], Expr | None]] = {}
@@ -245,10 +236,6 @@ class Compiler:
 
         while worklist or unfinished:
             check_deadlines()
-            if meter.clock() > self._slow_at:
-                self._slow_at = math.inf
-                self._check_sample(candidates, properties)
-
             if worklist:
                 k, _ = worklist.popitem(last=False)
                 unfinished.pop(k, None)
@@ -335,32 +322,10 @@ class Compiler:
                     del possible[number]  # widening: a dense set is not worth further rounds
         return refuted
 
-    def _check_sample(self, candidates: Sequence[Candidate], properties: list[Property]) -> None:
-        """Raise a mistake that a few instances of each rule, or the properties, reveal.
-
-        ``all_mistakes`` assumes too few constants, and a sample too many. Only a mistake that both find counts.
-        """
-        suspects = Compiler(with_own_warnings(self.model)).all_mistakes(properties, _SAMPLE_SECONDS)
-        if not suspects:
-            return
-
-        by_rule = [list(instances) for _, instances in groupby(candidates, lambda candidate: candidate.rule)]
-        sample = [candidate for rule in by_rule for candidate in rule[:: len(rule) // _SAMPLE_SIZE + 1]]
-
-        compiler = Compiler(with_own_warnings(self.model), for_search=self._for_search)
-        compiler._slow_at = math.inf
-        for number in compiler.constants.keys() - self.constants.keys():
-            del compiler.constants[number]
-        try:
-            compiler.system(properties, sample)
-        except ModelMistake as mistake:
-            if any(mistake.position == suspect.position for suspect in suspects):
-                raise
-
-    def all_mistakes(self, properties: list[Property], seconds: float = math.inf) -> list[ModelMistake]:
+    def all_mistakes(self, properties: list[Property]) -> list[ModelMistake]:
         """Collect the mistakes of a model that failed to compile, also those after the first or in dead branches.
 
-        Only a few instances of each rule are executed, and none after ``seconds`` of processor time.
+        Only a few instances of each rule are executed.
         """
         self.mistakes = []
         self.dead_counters = DeadCounters(self.model, self.cells)
@@ -378,8 +343,7 @@ class Compiler:
         with suppress(ModelMistake):  # invalid claims are reported when properties are selected
             attempts += [partial(self.predicate, *atom) for atom in temporal_predicates(self.model)]
 
-        end = time.thread_time() + seconds
-        for attempt in takewhile(lambda _: time.thread_time() < end, attempts):
+        for attempt in attempts:
             try:
                 attempt()
             except ModelMistake as mistake:

@@ -1,7 +1,6 @@
 """Counts the work of the compiler, so that what is done about a slow compilation does not depend on the machine."""
 
 import math
-import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
@@ -32,7 +31,6 @@ class Meter:
     _begun_at: int = 0
     _rule_work: Counter[int | None] = field(default_factory=Counter)
     _instances: Counter[int | None] = field(default_factory=Counter)
-    _foreign_seconds: float = 0.0
 
     def __post_init__(self) -> None:
         self._begun_at = self.work
@@ -45,13 +43,7 @@ class Meter:
         self.work += work
         if self.work > self.limit:
             self.limit = math.inf
-            started = time.thread_time()
             self.on_limit()
-            self._foreign_seconds += time.thread_time() - started
-
-    def clock(self) -> float:
-        """Return the processor time of this thread, without that of ``on_limit``."""
-        return time.thread_time() - self._foreign_seconds
 
     def begin(self, rule: int | None) -> None:
         """Charge the following work to one more instance of a rule, or to no rule."""
