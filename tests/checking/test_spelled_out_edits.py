@@ -1,7 +1,5 @@
 """An edit that the output spells out is made, word for word, and leads to a verdict."""
 
-import re
-
 import pytest
 
 from conclave import check
@@ -87,10 +85,10 @@ def test_a_number_that_grows_needs_no_edit(run, body):
 
 
 @pytest.mark.parametrize(
-    ("name", "declared", "used"),
-    [("values", "Range(3)", "max({})"), ("most", "Param(2)", "{}")],
+    ("name", "inside", "declared", "used"),
+    [("values", "Values", "Range(3)", "max({})"), ("most", "most", "Param(2)", "{}")],
 )
-def test_a_declaration_outside_of_the_class_is_brought_in(run, name, declared, used):
+def test_a_declaration_outside_of_the_class_is_brought_in(run, name, inside, declared, used):
     def source(line, named):
         return (
             f"{HEAD}{name} = {declared}\nclass M(Model):\n    {line}\n    x = Var(Range(3))\n"
@@ -99,8 +97,8 @@ def test_a_declaration_outside_of_the_class_is_brought_in(run, name, declared, u
 
     with pytest.raises(ModelMistake) as refused:
         run(source("", name))
-    edit = re.fullmatch("add the line (.*) to the body of the class, and write (.*)", refused.value.remedy)
-    assert run(source(*edit.groups())).figures.states == 2
+    assert refused.value.remedy == "declare it in the body of the class, and read it through self"
+    assert run(source(f"{inside} = {name}", f"self.{inside}")).figures.states == 2
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])

@@ -81,16 +81,9 @@ SLIPS = [
     Slip("receive, rule", "recieve, rule", "did you mean receive? | correct the name"),
     Slip("\n\n\nclass", "\nfrom typing import Set\nclass", "Set | from conclave, not from typing", at="votes ="),
     # Decorators, signatures and hooks.
-    Slip("@rule(i=Election.Node)", "#@", "stand is no rule |", "@rule(i=Election.Node)", at="def stand"),
-    Slip("@receive(net)", "#@", "on_message is no rule |", "@receive(net)", at="def on_message"),
-    Slip(
-        "@timeout(i=Election.Node, after=200)",
-        "#@",
-        "no rule |",
-        "@timeout(i=Election.Node)",
-        at="def stand",
-        model=TERMS,
-    ),
+    Slip("@rule(i=Election.Node)", "#@", "stand is no rule | @rule(...)", at="def stand"),
+    Slip("@receive(net)", "#@", "on_message is no rule | @receive(...)", at="def on_message"),
+    Slip("@timeout(i=Election.Node, after=200)", "#@", "no rule | @timeout(...)", at="def stand", model=TERMS),
     Slip("@rule(i=Election.Node)", "@rule", "no type for i |", "@rule(i=Election.Node)"),
     Slip("@rule(i=Election.Node)", "@rule(Election.Node)", "by name |", "@rule(i=Election.Node)"),
     Slip("@receive(net)", "@receive", "which network |", "@receive(net)"),
@@ -101,23 +94,23 @@ SLIPS = [
     Slip("    def term_of", "def term_of", "not indented as a method | by 4 spaces", model=TERMS),
     Slip("    def term_of(self, i):\n", "        def term_of(self, i):\n    ", "indented | by 4 spaces", model=TERMS),
     # Statements and expressions.
-    Slip("self.leader[i] = i", "self.leader[i] == i", "drops it |", "self.leader[i] = i"),
+    Slip("self.leader[i] = i", "self.leader[i] == i", "drops it | to assign, write ="),
     Slip("self.voted[i] = True", "self.voted = True", "no value of Map | write [i]"),
     Slip("self.leader[i] == i", "self.leader == i", "never equal | write [i]"),
     Slip("self.votes[i].add", "self.votes.add", "has no add | write [i]"),
     Slip("not self.voted[i]", "not self.voted(i)", "no function | square brackets"),
-    Slip(".add(sender)", ".append(sender)", "has no append | write add for append"),
+    Slip(".add(sender)", ".append(sender)", "has no append | its operations: add"),
     Slip(".add(sender)", " += sender", "+ | write .add(element)"),
     Slip("= {i}", "= i", "no value of Set | {x}"),
     Slip("= True", "= true", "true is not defined | write True"),
-    Slip('(i, "lead")', "(i, lead)", 'lead is not defined | write "lead"'),
+    Slip('(i, "lead")', "(i, lead)", "lead is not defined | a text needs quotes"),
     Slip('tell_all(i, "ask")', 'tell_all(self, i, "ask")', "4 arguments | leave self out"),
     Slip("in self.Node", "in self.n", "a loop over 2 | write range(...)"),
     Slip("self.net.send", "self.send", "has no send |", "self.net.send"),
     Slip(SEND, 'self.net.send("grant", i, sender)', "'grant' is no value | send(source, target, message)"),
     Slip(SEND, 'self.net.send(sender, "grant")', "3 arguments | send(source, target, message)"),
-    Slip("self.net.send(i, j,", "self.net.broadcast(i,", "no operation broadcast | self.net.send(i, j, message)"),
-    Slip(GRANT, '{"kind": "grant", "term": 1}', "a dict | make one: Message(kind=..., term=...)", model=TERMS),
+    Slip("self.net.send(i, j,", "self.net.broadcast(i,", "no operation broadcast | call send in a loop"),
+    Slip(GRANT, '{"kind": "grant", "term": 1}', "a dict | Message(kind=..., term=...)", model=TERMS),
     Slip(GRANT, 'Message("grant", message.term)', "without names | kind=..., term=...", model=TERMS),
     Slip('message.kind == "grant"', 'message == "grant"', "compared with | .kind", model=TERMS),
     Slip("message.kind", 'message["kind"]', "cannot be indexed |", "message.kind", model=TERMS),
@@ -201,10 +194,10 @@ def test_each_missing_self_before_a_name_is_spelled_out(match, complaint):
 
 
 @pytest.mark.parametrize("match", occurrences(r"return .*"))
-def test_each_missing_return_is_spelled_out(match, complaint):
+def test_each_missing_return_is_named(match, complaint):
     said = complaint(without(match, "return "))
     assert said.position.line == line_of(PLAIN, match.start())
-    assert said.remedy.split(";")[0] == f"write {match[0]}"
+    assert "add return" in said.remedy
 
 
 @pytest.mark.parametrize("encoding", ["cp1252", "utf-16", "utf-16-le", "utf-16-be"])

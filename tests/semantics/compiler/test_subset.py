@@ -201,7 +201,7 @@ IN_BODIES = [
     def go(self, i):
         self.count = 1
 
-    def stop(self, i):  #! stop is no rule, and nothing calls it | write @rule(i=Node) above it
+    def stop(self, i):  #! stop is no rule, and nothing calls it | write @rule(...)
         when(self.count == 1)
         self.count = 0
     """,
@@ -210,7 +210,7 @@ IN_BODIES = [
     def go(self, i):
         self.count = 1
 
-    def hear(self, i, sender, message):  #! hear is no rule, and nothing calls it | @receive(net)
+    def hear(self, i, sender, message):  #! hear is no rule, and nothing calls it | @receive(...)
         self.seen[i].add(sender)
     """,
     """

@@ -22,7 +22,6 @@ from conclave.language.classes.overriding import declaration_position
 from conclave.language.compatibility.additions import resolve_additions
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain
-from conclave.language.diagnostics.remedies import CONSTRUCTOR_REMEDY
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.faults.fault_bounds import budget_variables
 from conclave.language.network import Network
@@ -137,7 +136,8 @@ def _reject_reserved_name(base: type, name: str, reserved: frozenset[str]) -> No
         raise ModelMistake(problem, "choose another", declaration_position(value))
     if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
         problem = f"{base.__name__}.{name}: a model is set up by its declarations"
-        raise ModelMistake(problem, CONSTRUCTOR_REMEDY, declaration_position(value))
+        remedy = "remove the method, and declare variables in the body of the class: x = Var(Range(8), initial=3)"
+        raise ModelMistake(problem, remedy, declaration_position(value))
 
 
 @cache

@@ -10,8 +10,6 @@ from conclave.base.errors import ModelMistake, Position
 PUBLIC_NAMES: set[str] = set()
 """The names that the package ``conclave`` exports. It enters them itself."""
 
-CONSTRUCTOR_REMEDY = "remove the method, and declare variables in the body of the class: x = Var(Range(8), initial=3)"
-
 _STANDARD_NAMES = {
     "typing": ("Literal", "NamedTuple"),
     "enum": ("Enum", "IntEnum", "auto"),

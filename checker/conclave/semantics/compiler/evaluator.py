@@ -7,17 +7,15 @@ result into the object that a local variable is bound to. ``rvalue`` reads its c
 from __future__ import annotations
 
 import inspect
-import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Self
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
-from conclave.language.data.domains import Domain, Record
+from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
@@ -197,7 +195,7 @@ class Evaluator(ABC):
         """Return the symbolic value of a Python object, such as a global constant."""
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
-            raise node.refuse(problem, _self_remedy(type(self.model), value, node.text))
+            raise node.refuse(problem, _self_remedy(type(self.model), value))
         if type(value) not in (list, tuple, dict, set, frozenset) or len(value) < _MIN_CACHED_ITEMS:
             return from_plain(self.terms, value, node.text)
 
@@ -330,9 +328,7 @@ class Evaluator(ABC):
             return f"make one: {constructor}({', '.join('...' for _ in inner.names)})"
         if isinstance(inner, types.RecordType):
             fields = ", ".join(f"{field}=..." for field in inner.names)
-            if name := self._name_of_record(inner):
-                return f"make one: {name}({fields})"
-            return f"name the type at the top of the file, Message = Record(...), and make one: Message({fields})"
+            return f"call its Record, as in Message({fields}), or self.Message({fields}) if the class declares it"
 
         needed = f"a value of {wanted} is needed here"
         if isinstance(inner, types.IntType):
@@ -344,21 +340,6 @@ class Evaluator(ABC):
         if isinstance(inner, LiteralType):
             return f"{needed}: write one of these, or add yours to the Literal"
         return needed
-
-    def _name_of_record(self, record: types.RecordType) -> str | None:
-        """Return how a method spells a record type that the class or its file declares."""
-        cls = type(self.model)
-        names = [f"self.{name}" for name in dir(cls) if self._declares(name, record)]
-        for name, value in getattr(sys.modules.get(cls.__module__), "__dict__", {}).items():
-            with suppress(ModelMistake):  # it may use the parameters of another model
-                if isinstance(value, Record) and self.model._resolve(value) == record:
-                    names.append(name)
-        return next(iter(names), None)
-
-    def _declares(self, name: str, value_type: types.Type) -> bool:
-        value = inspect.getattr_static(type(self.model), name, None)
-        model = self.model
-        return isinstance(value, Domain) and name not in model.variables and model._resolve(value) == value_type
 
     def try_convert(self, value: Any, value_type: types.Type, node: Node) -> tuple[Value | None, Expr]:
         """Return the converted value (None if it never converts) and the condition under which it converts."""
@@ -594,18 +575,9 @@ def constant_changed(name: str, node: Node) -> ModelMistake:
     return node.refuse(f"{name} is a constant, which no rule changes", remedy)
 
 
-def _self_remedy(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:
+def _self_remedy(cls: type, declaration: Parameter | Domain[Any]) -> str:
     """Return advice for a rule that names a declaration directly instead of through ``self``."""
     for name in dir(cls):
         if inspect.getattr_static(cls, name, None) is declaration:
             return f"write self.{name}"
-
-    name = written.rpartition(".")[2]
-    if not name.isidentifier():
-        return "declare it in the body of the class, and read it through self"
-
-    if isinstance(declaration, Domain):  # a capital letter declares a type
-        name = name[0].upper() + name[1:]
-    while hasattr(cls, name):
-        name += "_"
-    return f"add the line {name} = {written} to the body of the class, and write self.{name}"
+    return "declare it in the body of the class, and read it through self"

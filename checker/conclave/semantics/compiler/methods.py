@@ -91,10 +91,6 @@ _OPAQUE_METHODS = {
 }
 
 
-_COUNTERPARTS = {"append": "add", "add": "append", "extend": "update"}
-"""What sets call the methods of lists, and the other way round."""
-
-
 def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
     if isinstance(value, Aggregate):
         if value.cls is Counter:
@@ -115,8 +111,6 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
         return Method(name, receiver)
 
     remedy = f"its operations: {', '.join(methods)}" if methods else "it has no methods: use operators"
-    if _COUNTERPARTS.get(name) in methods:
-        remedy = f"write {_COUNTERPARTS[name]} for {name}; {remedy}"
     if has_type(value, types.MapType) and name in ("add", "append", "discard", "remove"):
         remedy = f"for one entry, write [i] after the name of the Map; {remedy}"
     if has_type(value, types.EnumType):

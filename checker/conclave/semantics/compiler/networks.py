@@ -23,7 +23,6 @@ from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import SentMessage
 
 _ARITIES = {"send": 3, "between": 2, "count": 2, "drop": 2}
-_BROADCASTS = ("broadcast", "multicast", "send_all", "send_to_all")
 
 
 def check_arity(name: str, values: Sequence[Any], minimum: int, maximum: int, node: Node, remedy: str = "") -> None:
@@ -37,9 +36,7 @@ def check_arity(name: str, values: Sequence[Any], minimum: int, maximum: int, no
 def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node: Node) -> Any:
     name = method.receiver.name
     if method.name not in _ARITIES:
-        remedy = f"its operations: {', '.join(_ARITIES)}"
-        if method.name in _BROADCASTS:
-            remedy = f"write a loop over the nodes j that calls self.{name}.send(i, j, message)"
+        remedy = f"its operations: {', '.join(_ARITIES)}; to reach several nodes, call send in a loop"
         raise node.refuse(f"a network has no operation {method.name}", remedy)
     arity = _ARITIES[method.name]
     remedy = _send_remedy(name) if method.name == "send" else f"write self.{name}.{method.name}(source, target)"

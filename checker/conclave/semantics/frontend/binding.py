@@ -1,7 +1,6 @@
 """Binds call arguments to the parameters of a function, by Python's rules."""
 
 import ast
-import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -10,7 +9,6 @@ from conclave.base.numerals import plural
 from conclave.language.diagnostics.remedies import missing_self
 from conclave.language.model import did_you_mean
 from conclave.semantics.frontend.core import Function
-from conclave.semantics.frontend.source import expression_at
 
 
 def bind(
@@ -45,12 +43,11 @@ def bind(
     if is_one_missing or (extra and function.rest is None):
         if len(extra) == 1 and lacks_self(function):
             raise missing_self(function.name, names, function.position)
-        if len(extra) == 1 and re.match(r"self\.\w+\(self[,)]", expression_at(position)):
-            remedy = "leave self out of the parentheses: Python passes it"
         count = len(arguments) + len(keywords)
         problem = f"a call with {plural(count, 'argument')} of {signature}, which takes {len(names)}"
         if names[:1] == ("self",):
             problem += " (self is one of them)"
+            remedy += f"; in self.{function.name}(...), leave self out of the parentheses"
         raise ModelMistake(problem, remedy, position)
 
     bound |= {name: default(name) for name in names if name not in bound}

@@ -10,15 +10,10 @@ from collections.abc import Iterator
 from conclave.base.errors import ModelMistake
 from conclave.base.syntax import statements_in
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.diagnostics.remedies import CONSTRUCTOR_REMEDY, typed_parameters
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
-from conclave.language.network import Network
 from conclave.semantics.frontend.source import body_of, node_position
-
-_INITIALIZER = re.compile(r"_*(post_)?(init|initial|initiali[sz]e|set_?up)(_state|_values)?_*", re.IGNORECASE)
-"""Names of methods that are meant to set the initial state."""
 
 _HOOKS = ("is_leader", "leader_of", "term_of", "is_rightful", "announces", "takes_turns", "can_elect", "can_hear")
 """Methods that only the properties of elections call, so that a misspelling changes what they check."""
@@ -51,22 +46,9 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
     """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
     for node, file in _unused_methods(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
-            remedy = f"write {_decorator_for(node, model)} above it, or remove it"
-            if _INITIALIZER.fullmatch(node.name):
-                remedy = CONSTRUCTOR_REMEDY
+            remedy = "write @rule(...), @receive(...) or @timeout(...) above it, or remove it"
+            remedy += "; initial values belong in the declarations, as initial=..."
             yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
-
-
-def _decorator_for(node: ast.FunctionDef, model: type[Model]) -> str:
-    """Guess from its parameters which decorator a method lacks."""
-    names = [argument.arg for argument in node.args.args[1:]]
-    networks = [name for name, value in model.declared_variables.items() if isinstance(value, Network)]
-    if len(names) >= 3 and networks:
-        return " or ".join(f"@receive({', '.join([net, *typed_parameters(model, names[3:])])})" for net in networks)
-
-    imported = getattr(model, node.name).__globals__
-    word = "timeout" if "timeout" in imported and "rule" not in imported else "rule"
-    return f"@{word}({', '.join(typed_parameters(model, names))})" if names else f"@{word}"
 
 
 def misspelt_hooks(model: type[Model]) -> dict[str, ModelWarning]:

@@ -282,13 +282,7 @@ def _guard(name: str) -> Callable[..., Expression]:
     def lowering(builder: _CallBuilder, condition: Expression, *extra: Expression) -> Expression:
         if not extra:
             return builder.builtin(name, as_condition(condition))
-
-        # Several arguments are refused. The remedy joins them into one condition.
-        if isinstance(extra[-1], Constant) and isinstance(extra[-1].value, str):
-            extra = extra[:-1]  # a message, as for assert
-        texts = [argument.text for argument in (condition, *extra)]
-        parts = [f"({text})" if " or " in text or " if " in text else text for text in texts]
-        return builder.refuse(f"{name} takes one condition", f"write {name}({' and '.join(parts)})")
+        return builder.refuse(f"{name} takes one condition", f"join several with and: {name}(... and ...)")
 
     return lowering
 

@@ -20,7 +20,6 @@ from itertools import count
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.marks import RULE_MARK
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.core import (
     Block,
@@ -232,7 +231,8 @@ class _Lowering:
         if isinstance(value, core.Refused) or _may_have_effect(node.value):
             return self.statement_of(value)
         problem = f"{ast.unparse(node)} computes a value and drops it"
-        return self.statement_of(self.mistake(node, problem, _dropped_value_remedy(node.value, self.source)))
+        remedy = "to assign, write =; to call a method, add (); for a guard, write when(...); for a result, add return"
+        return self.statement_of(self.mistake(node, problem, remedy))
 
     def _FunctionDef(self, node: ast.FunctionDef) -> Block:
         value = self._Lambda(node)
@@ -609,23 +609,6 @@ def _nonlocal_names(body: Sequence[ast.AST]) -> set[str]:
     names = {name for node in body if isinstance(node, ast.Nonlocal) for name in node.names}
     blocks = (node for node in body if isinstance(node, ast.If | ast.For | ast.While | ast.Match | ast.match_case))
     return names.union(*(_nonlocal_names(list(ast.iter_child_nodes(node))) for node in blocks))
-
-
-def _dropped_value_remedy(value: ast.expr, source: FunctionSource) -> str:
-    text = ast.unparse(value)
-    statements = [node for node in source.nodes if isinstance(node, ast.Expr)]
-    has_effect = source.mutated_names or any(_may_have_effect(statement.value) for statement in statements)
-    is_step = hasattr(source.function, RULE_MARK) or has_effect
-
-    remedy = "assign it, or disable the step with when(...)"
-    match value:
-        case ast.Compare(ast.Attribute() | ast.Subscript() as target, [ast.Eq()], [assigned]):
-            remedy = f"to assign, write {ast.unparse(target)} = {ast.unparse(assigned)}; a guard is written when(...)"
-        case ast.Attribute() if is_step:
-            remedy = f"if it is a method, write {text}(); otherwise {remedy}"
-        case _ if not is_step:
-            return f"write return {text}"
-    return remedy if is_step else f"write return {text}; {remedy}"
 
 
 def _may_have_effect(node: ast.expr) -> bool:

@@ -4,8 +4,6 @@ It finds mistakes before execution, and so also in branches that the current par
 """
 
 import inspect
-import linecache
-import re
 from collections.abc import Iterator
 from enum import Enum
 from types import FunctionType
@@ -19,7 +17,6 @@ from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.remedies import known_name_remedy, missing_self
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.election import Election
-from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, did_you_mean
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.binding import lacks_self
@@ -28,8 +25,6 @@ from conclave.semantics.frontend.library import is_tabulated
 from conclave.semantics.frontend.source import is_foreign
 
 _UNDEFINED = object()
-_ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "dead": False, "failed": False}
-"""Words that authors try for ``alive`` or for its negation."""
 
 _REMEDIES = {
     "ever": "ever(...) is about earlier states, which a state does not store: use --engine every-n",
@@ -116,12 +111,6 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
         remedy = " or ".join(f"self.{network}.send" for network in model.networks)
         return node.refuse(f"{cls.__name__} has no send", f"write {remedy}")
 
-    word = name.removeprefix("is_").removeprefix("has_")
-    if isinstance(model, Crashes) and word in _ALIVE_BY_WORD:
-        test = "self.alive[i]" if _ALIVE_BY_WORD[word] else "not self.alive[i]"
-        remedy = f"for whether node i is {word}, write {test}"
-        return node.refuse(f"{cls.__name__} has no {name}", remedy)
-
     candidates = [*model.variables, *model.parameters, *(member for member in dir(cls) if not member.startswith("_"))]
     if hint := did_you_mean(name, candidates):
         remedy = f"correct the name, or {remedy}"
@@ -137,12 +126,9 @@ def _undefined_name(node: Outer, function: Function, model: Model, self_name: st
     if remedy := known_name_remedy(name):
         return node.refuse(f"{name} is not defined here", remedy)
 
-    if re.search(f"[\"']{name}[\"']", "".join(linecache.getlines(function.source.file))):
-        return node.refuse(f"{name} is not defined here", f'if you mean the text, write "{name}"; otherwise define it')
-
     attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
     candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
-    remedy = "define it at the top of the file, or give it a value before it is used"
+    remedy = "define it at the top of the file, or give it a value before it is used; a text needs quotes"
     return node.refuse(f"{name} is not defined here{did_you_mean(name, candidates)}", remedy)
 
 
