@@ -18,11 +18,11 @@ from operator import is_
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelMistake, Position
-from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf, Type
+from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf
 from conclave.semantics.compiler.access_log import Access, AccessLog
 from conclave.semantics.compiler.conversion import choose
 from conclave.semantics.compiler.meter import Meter
-from conclave.semantics.compiler.symbolic_values import Aggregate, Box, Place, Value
+from conclave.semantics.compiler.symbolic_values import Box, Place, Value
 from conclave.semantics.compiler.typed_values import bool_leaves, constant_leaf, leaf_expr
 from conclave.semantics.frontend.core import Node
 from conclave.semantics.results.limits import Limit
@@ -55,8 +55,6 @@ class Cells:
     """The unbounded counters in each compound value. See ``normal_form.py``."""
     elements: dict[Any, Place] = field(default_factory=dict)
     """The places of map elements, keyed by map and index."""
-    listings: dict[Type, Aggregate] = field(default_factory=dict)
-    """The values of each scalar type, as a list."""
     tables: dict[tuple[int, str], tuple[Any, Any]] = field(default_factory=dict)
     """Each large constant collection and its symbolic value, keyed by ``id`` and name."""
     impure: set[Any] = field(default_factory=set)

@@ -360,11 +360,8 @@ def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Agg
     require_unrollable(domain.size if isinstance(domain, types.Type) else len(domain), node)
 
     if isinstance(domain, types.Type):
-        cache = evaluator.context.cells.listings if type(domain) in (types.IntType, types.EnumType) else {}
-        if (result := cache.get(domain)) is None:
-            values = (evaluator.to_object(singleton(terms, domain, plain), node) for plain in domain.values())
-            result = cache[domain] = Aggregate(tuple(values), "list")
-        return result
+        values = (evaluator.to_object(singleton(terms, domain, plain), node) for plain in domain.values())
+        return Aggregate(tuple(values), "list")
     return Aggregate(tuple(from_plain(terms, k) for k in domain), "list")
 
 

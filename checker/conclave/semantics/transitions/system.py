@@ -349,15 +349,11 @@ class LabeledSystem:
     ignored: tuple[IgnoredMessages, ...] = ()
     gaps: "Gaps | None" = None
     """The numbers that a search saturates after each step."""
-    _variable_cells: tuple[int, ...] = field(default=())
 
-    def __post_init__(self) -> None:
-        self._variable_cells = tuple(cell.number for cell in self.cells if cell.number not in self.constants)
-
-    @property
+    @cached_property
     def variable_cells(self) -> tuple[int, ...]:
         """The cells that are not constant, in order. A packed state stores exactly these."""
-        return self._variable_cells
+        return tuple(cell.number for cell in self.cells if cell.number not in self.constants)
 
     @property
     def skips_states(self) -> bool:

@@ -111,7 +111,6 @@ def test_all_observables_of_an_instance_are_compared() -> None:
         "reduction",  # its image under a symmetry is a sound reduction, too: see engines/confluence/conditions.py
         "ignored",  # its conditions are right in every state, and so in a representative
         "inspected_networks",
-        "_variable_cells",
     }
     asked = {"cells", "constants", "gaps", "instances", "predicates", "start"}
     assert {field.name for field in fields(TransitionSystem)} == asked | rest
