@@ -36,13 +36,13 @@ class Wide(Model):
 @pytest.mark.parametrize("n", [11, 300])
 def test_too_many_initial_states(n: int) -> None:
     """10! are fewer than ten million, and 11! are more."""
-    with pytest.raises(UsageError, match="ten million initial states.* choose smaller parameters"):
+    with pytest.raises(UsageError, match=r"ten million initial states.* choose smaller parameters"):
         check(ChangRoberts, n=n, engine="explorer")
 
 
 def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
     (tmp_path / "wide.py").write_text(WIDE)
-    with pytest.raises(UsageError, match=r"jump has 1 000 000 choices .* smaller types"):
+    with pytest.raises(UsageError, match=r"jump has 1 000 000 choices .* fewer or smaller parameters"):
         check(str(tmp_path / "wide.py"))
 
 

@@ -45,7 +45,7 @@ def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
         steps = _count_instances(model, rule)
         if steps > MAX_INSTANCES:
             problem = f"the rule {rule.name} has {format_count(steps)} choices of its parameters, too many to compile"
-            raise UsageError(f"{problem}; give them smaller types, or split the rule")
+            raise UsageError(f"{problem}; give the rule fewer or smaller parameters")
 
     if _state_size(model) > MAX_STATE_SIZE:
         problem = f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile"
