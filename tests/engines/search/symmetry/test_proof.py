@@ -90,10 +90,7 @@ def test_all_observables_of_an_instance_are_compared() -> None:
     names = {"label", "arguments", "message_code"}
     for_reports = {"sent", "shifts", "log"}
     part_of_updates = {"raw_updates", "untimed"}  # the same step, before normalization and without its timing
-    part_of_guard = {"conditions"}
-    assert {
-        field.name for field in fields(Instance)
-    } == compared | names | for_reports | part_of_updates | part_of_guard
+    assert {field.name for field in fields(Instance)} == compared | names | for_reports | part_of_updates
     rest = {
         "model",
         "normalizer",
