@@ -10,7 +10,6 @@ import pytest
 
 from conclave.engines.liveness import decide, run_graph
 from conclave.engines.liveness.graph.csr import Graph
-from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl import fair_loops
 from conclave.language.formulas.formula import Formula
 from conclave.language.rules import Fairness
@@ -59,19 +58,6 @@ def test_loops_of_large_components(monkeypatch: pytest.MonkeyPatch) -> None:
     # in large components loops are found step by step, not by exhaustive search
     monkeypatch.setattr(fair_loops, "MAX_EXACT_VERTICES", 0)
     map_examples(compare_linear, graphs(), KINDS["common"], seeds=range(EXAMPLES // 2))
-
-
-def test_a_random_run_refutes_only_what_is_false(monkeypatch: pytest.MonkeyPatch) -> None:
-    def is_refuted(case: oracle.Case, claim: Formula) -> bool:
-        valuation = Valuation(arrays(case.atoms), arrays(case.steps))
-        if not decide.TemporalChecker(graph_of(case), valuation, fairness_of(case)).is_refuted_by_sample(claim):
-            return False
-        assert not oracle.holds(case, claim)
-        return True
-
-    monkeypatch.setattr(decide, "MIN_TRANSITIONS_TO_SAMPLE", 0)
-    refuted = map_examples(is_refuted, graphs(), KINDS["common"] | KINDS["any"], seeds=range(EXAMPLES))
-    assert sum(refuted) > EXAMPLES // 10
 
 
 def nearly_acyclic_edges(rng: Random, count: int) -> list[tuple[int, int, int]]:

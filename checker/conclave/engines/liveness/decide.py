@@ -18,11 +18,10 @@ from functools import cached_property
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.base.thresholds import threshold
 from conclave.engines.liveness.ctl import CtlChecker
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
 from conclave.engines.liveness.graph.fairness import FairnessGroups
-from conclave.engines.liveness.graph.lasso import Lasso, Path, random_lasso
+from conclave.engines.liveness.graph.lasso import Lasso, Path
 from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.buchi import to_buchi
@@ -51,9 +50,6 @@ from conclave.language.formulas.formula import (
     is_propositional,
     steps_of,
 )
-
-MIN_TRANSITIONS_TO_SAMPLE = 5_000
-"""From this size on, one random run is tried before the exhaustive search."""
 
 
 @dataclass(frozen=True)
@@ -150,22 +146,11 @@ class TemporalChecker:
         if isinstance(formula, Always) and is_propositional(formula.operand):
             # Every finite run has a fair extension, so reachability decides an invariant.
             return not (~self.states_satisfying(formula.operand) & (self.reachable.depth >= 0)).any()
-        return not self.is_refuted_by_sample(formula) and not any(map(self._is_violated, conjuncts(formula)))
+        return not any(map(self._is_violated, conjuncts(formula)))
 
     def _is_violated(self, formula: Formula) -> bool:
         shape = shape_of(formula)
         return (self.find_violating_sccs(shape) if shape else self.counterexample(formula)) is not None
-
-    def is_refuted_by_sample(self, formula: Formula) -> bool:
-        """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
-        if self.graph.transitions < threshold(MIN_TRANSITIONS_TO_SAMPLE, low=1):
-            return False
-        lasso = random_lasso(self.graph)
-        if lasso is None:
-            return False
-
-        observed = observe(self.graph, lasso, formula, self.valuation, self.fairness)
-        return not check_lasso(observed, formula, self.fairness.kinds)
 
     def counterexample(self, formula: Formula) -> Lasso | None:
         """Return a validated fair run that violates an LTL formula, or None."""

@@ -2,11 +2,8 @@
 
 from dataclasses import dataclass
 from itertools import pairwise
-from random import Random
 
 from conclave.engines.liveness.graph.csr import STUTTER, Graph
-
-MAX_RANDOM_STEPS = 200
 
 Steps = tuple[tuple[int, int], ...]
 """The label and the target state of each step."""
@@ -52,25 +49,6 @@ def path_along(graph: Graph, states: list[int]) -> Path:
     """Return the run that visits the given states in order."""
     steps = (next(step for step in graph.successors(a) if step[1] == b) for a, b in pairwise(states))
     return Path(states[0], tuple(steps))
-
-
-def random_lasso(graph: Graph) -> Lasso | None:
-    """Walk at random, with a fixed seed, until a state repeats. Return None if that takes too many steps."""
-    if not graph.initial.size:
-        return None
-
-    random = Random(0)
-    state = int(graph.initial[0])
-    position_of = {state: 0}
-    steps = list[tuple[int, int]]()
-    while len(steps) < MAX_RANDOM_STEPS:
-        steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
-        state = steps[-1][1]
-        if state in position_of:
-            loop_start = position_of[state]
-            return Lasso(int(graph.initial[0]), tuple(steps[:loop_start]), tuple(steps[loop_start:]))
-        position_of[state] = len(steps)
-    return None
 
 
 def fold_lasso(lasso: Lasso) -> Lasso:

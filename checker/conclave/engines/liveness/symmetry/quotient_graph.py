@@ -183,9 +183,6 @@ class _QuotientChecker(TemporalChecker):
         self.runs.formulas.require_invariant(formula)
         return super().holds(formula)
 
-    def is_refuted_by_sample(self, formula: Formula) -> bool:
-        return False  # a loop of representatives does not show whether the concrete run is fair
-
     def counterexample(self, formula: Formula) -> Lasso | None:
         runs = self.runs
         for shape in map(shape_of, conjuncts(formula)):
