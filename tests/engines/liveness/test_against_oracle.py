@@ -68,8 +68,7 @@ def nearly_acyclic_edges(rng: Random, count: int) -> list[tuple[int, int, int]]:
     return sorted(edges)
 
 
-@pytest.mark.parametrize("near", [2, 1000])
-def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> None:
+def test_cycles_against_networkx() -> None:
     count = 20
 
     def is_acyclic(edges: list[tuple[int, int, int]]) -> bool:
@@ -79,7 +78,6 @@ def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> 
         assert run_graph._is_acyclic(graph, 1) == expected
         return expected
 
-    monkeypatch.setattr(run_graph, "_CYCLE_PROBE_STATES", near)
     assert set(map_examples(is_acyclic, strategy_of(nearly_acyclic_edges, count), seeds=range(200))) == {False, True}
 
 

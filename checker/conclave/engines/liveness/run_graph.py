@@ -35,7 +35,7 @@ from conclave.engines.liveness.graph.labels import (
     queues_with_unstable_head,
 )
 from conclave.engines.liveness.graph.lasso import Lasso, Steps
-from conclave.engines.liveness.graph.scc import Trimmed, find_sccs, has_cycle, trim
+from conclave.engines.liveness.graph.scc import Trimmed, has_cycle, trim
 from conclave.engines.liveness.graph.spent_faults import spent_faults
 from conclave.engines.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
 from conclave.engines.liveness.graph.valuation import Valuation, holds_somewhere
@@ -70,9 +70,6 @@ if TYPE_CHECKING:
 
 PREDICATES_PER_PASS = 62
 """The values of one pass over the states are bits of one machine word."""
-
-_CYCLE_PROBE_STATES = 20_000
-"""Number of states, from the start, in which to look for a cycle before searching the whole graph."""
 
 BYTES_PER_STATE = 96
 BYTES_PER_TRANSITION = 8
@@ -427,13 +424,7 @@ def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
         offsets = offsets - np.searchsorted(horizon_edges, offsets)
         targets = np.delete(targets, horizon_edges)
 
-    region = np.zeros(offsets.size - 1, np.int32)
-    if region.size > 8 * _CYCLE_PROBE_STATES:  # most cyclic graphs have an early cycle
-        early = np.where(np.arange(region.size) < _CYCLE_PROBE_STATES, region, -1)
-        # Fewer SCCs than states means that some states share a cycle.
-        if find_sccs(offsets, targets, early, np.arange(_CYCLE_PROBE_STATES)).bounds.size <= _CYCLE_PROBE_STATES:
-            return False
-    return not has_cycle(offsets, targets, region)
+    return not has_cycle(offsets, targets, np.zeros(offsets.size - 1, np.int32))
 
 
 def _ticks_in_each_cycle(graph: StateGraph, system: LabeledSystem) -> bool:
