@@ -1,13 +1,13 @@
 """The pytest plugin that chooses which tests run, and reports how many it has left out.
 
-``pytest`` runs the tests in ``DEFAULT``, except for cases that are marked ``middle`` or ``full``. ``--middle`` runs all
-tests that are not marked ``full``, and ``--full`` runs everything. ``--sample`` thins out the middle tests.
+``pytest`` runs one case of each test in ``DEFAULT``: the first that is not marked ``middle`` or ``full``. ``--middle``
+runs all cases that are not marked ``full``, and ``--full`` runs everything. ``--sample`` thins out the middle tests.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +16,6 @@ import pytest
 DEFAULT = (
     "tests/laws/",  # Rewriting a model changes its verdicts only as the laws allow.
     "soundness",  # The engines agree with the interpreter, with independent computations, and with each other.
-    "tests/language/",  # The modeling language means what the manual says.
     "tests/released/test_stored_files.py",  # The files that earlier releases wrote still work.
     "tests/test_docs.py::test_everything_works_as_it_is_written[README.md]",  # The README's examples work.
     "tests/test_architecture.py",  # The layers import each other only in their order.
@@ -24,10 +23,10 @@ DEFAULT = (
 )
 """What a plain ``pytest`` checks. An entry is the name of a marker, or the beginning of a test's id."""
 
-NEVER_SAMPLED = ("tests/laws/", "soundness", "tests/released/", "tests/test_docs.py")
-"""What ``--sample`` leaves whole: verdicts, and promises to users. The entries are like those of ``DEFAULT``."""
+NEVER_SAMPLED = ("tests/released/test_stored_files.py", "tests/test_docs.py")
+"""What ``--sample`` leaves whole: the promises to users. The entries are like those of ``DEFAULT``."""
 
-_STRIDE = 3
+_STRIDE = 5
 """An even stride would meet only one value of a Boolean parameter."""
 
 _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
@@ -36,7 +35,7 @@ _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--middle", action="store_true", help="run all folders; with -m middle, without the default tests")
-    parser.addoption("--sample", action="store_true", help="like --middle, with every third case of most middle tests")
+    parser.addoption("--sample", action="store_true", help="like --middle, with every fifth middle test of each file")
     parser.addoption("--full", action="store_true", help="run all folders, all random cases and the longest tests")
 
 
@@ -50,8 +49,9 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None]:
     """Mark the tests before pytest applies ``-k`` and ``-m``, and choose among those that it keeps."""
+    default = _first_cases(filter(_may_be_default, items))
     for item in items:
-        if not _is_default(item):
+        if item not in default:
             item.add_marker(pytest.mark.middle)
     yield
     if config.getoption("full"):
@@ -97,19 +97,26 @@ def _needs_middle(middle: list[pytest.Item], config: pytest.Config) -> set[pytes
 
 
 def _sample(items: list[pytest.Item]) -> set[pytest.Item]:
-    """Evenly spread cases of each test function, starting with its first."""
-    by_function = defaultdict(list)
+    """Evenly spread cases of each file, starting with its first."""
+    by_file = defaultdict(list)
     for item in items:
-        by_function[item.nodeid.partition("[")[0]].append(item)
-    spread = {item for cases in by_function.values() for item in cases[::_STRIDE]}
+        by_file[item.path].append(item)
+    spread = {item for cases in by_file.values() for item in cases[::_STRIDE]}
     return spread | {item for item in items if _matches(item, NEVER_SAMPLED)}
+
+
+def _first_cases(items: Iterable[pytest.Item]) -> set[pytest.Item]:
+    by_function: dict[str, pytest.Item] = {}
+    for item in items:
+        by_function.setdefault(item.nodeid.partition("[")[0], item)
+    return set(by_function.values())
 
 
 def _is_full(item: pytest.Item) -> bool:
     return item.get_closest_marker("full") is not None
 
 
-def _is_default(item: pytest.Item) -> bool:
+def _may_be_default(item: pytest.Item) -> bool:
     return _matches(item, DEFAULT) and not _matches(item, ("middle", "full"))
 
 

@@ -62,13 +62,13 @@ def run(project: Path, options: str) -> str:
 @pytest.mark.parametrize(
     ("options", "passed", "needs_middle", "needs_full"),
     [
-        ("", "abcx", "dghy", "efijk"),
-        ("tests", "abcx", "dghy", "efijk"),
-        ("-p xdist.plugin -n 2", "abcx", "dghy", "efijk"),
-        ("--middle -m middle", "dghy", "", "efijk"),
+        ("", "ax", "bcdghy", "efijk"),
+        ("tests", "ax", "bcdghy", "efijk"),
+        ("-p xdist.plugin -n 2", "ax", "bcdghy", "efijk"),
+        ("--middle -m middle", "bcdghy", "", "efijk"),
         ("--middle", "abcdghxy", "", "efijk"),
-        ("--sample", "abcdgxy", "h", "efijk"),
-        ("--sample -m middle", "dgy", "h", "efijk"),
+        ("--sample", "abgx", "cdhy", "efijk"),
+        ("--sample -m middle", "bg", "cdhy", "efijk"),
         ("--sample --middle", "abcdghxy", "", "efijk"),
         ("--full", "abcdefghijkxy", "", ""),
         ("-m soundness", "xy", "", ""),
@@ -88,11 +88,11 @@ def test_a_case_runs_or_is_counted(
     assert re.findall(r"left out: (\d+)\. Add (--\w+)", output) == expected
 
 
-def test_a_sample_has_every_third_detail_and_all_verdicts(project: Path) -> None:
-    others = OTHERS.replace('"gh"', '"1234567"').replace('middle("y")', '*map(middle, "yz")')
+def test_a_sample_has_every_fifth_middle_case_of_each_file(project: Path) -> None:
+    others = OTHERS.replace('"gh"', '"123456789"').replace('middle("y")', '*map(middle, "yz")')
     (project / "tests" / "test_others.py").write_text(others)
     output = run(project, "--sample -m middle")
-    assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list("147dyz")
+    assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list("16bz")
 
 
 @pytest.mark.quick

@@ -119,6 +119,7 @@ def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
 
 @pytest.mark.soundness
 @pytest.mark.parametrize(("kind", "seed"), trials(("open int", 1), repeated=[("files", 0)]))
+@pytest.mark.middle
 def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
     proofs = [*product(["induction", "bdd"], ["close", "elects", "ends close"]), ("pdr", "close"), ("bmc", "close")]

@@ -245,6 +245,7 @@ def test_the_default_engine_finds_the_mistakes_of_raft(
         middle("losses = Param(1)"),
     ],
 )
+@pytest.mark.middle
 def test_messages_stay_if_they_can_be_noticed(observer: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     source = (

@@ -92,6 +92,7 @@ def told_by_run():
 
 @pytest.mark.filterwarnings("ignore")
 @pytest.mark.parametrize(("name", "kind"), CASES)
+@pytest.mark.middle
 def test_all_commands_tell_apart_what_run_does(name, kind, tmp_path, monkeypatch, capsys) -> None:
     random = Random(name + kind)
     unit = 1 if kind == "zones" else 100

@@ -43,6 +43,7 @@ def shaken_election(use, is_restless):
 
 
 @pytest.mark.parametrize("use", ["compared with 0", middle("reset")])
+@pytest.mark.middle
 def test_a_loop_after_a_fault_is_found_although_the_term_is_no_counter(use):
     bug = check(shaken_election(use, True), n=4, properties=["recovery"], engine="explorer")
     assert bug.verdict("recovery").outcome is Outcome.VIOLATED

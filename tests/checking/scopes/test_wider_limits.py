@@ -90,6 +90,7 @@ def test_a_range_that_ends_with_the_bound_proves_nothing_beyond_it(ample_time):
 
 
 @pytest.mark.soundness
+@pytest.mark.middle
 def test_a_number_that_may_be_none_is_not_stopped_early():
     source = """
 from conclave import *

@@ -324,6 +324,7 @@ class Standby(Election):
 
 
 @pytest.mark.parametrize("by_zones", [False, True], ids=["ticks", "zones"])
+@pytest.mark.middle
 def test_numbered_heartbeats(by_zones):
     question = Question(STANDBY, by_zones=by_zones).given(n=2, crashes=1, latency=10, slow_links=0)
     found = answer(question)

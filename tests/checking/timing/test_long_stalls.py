@@ -90,6 +90,7 @@ def test_the_default_stall_is_the_sum_of_the_timeouts_and_a_tick(parameters, lim
     assert (verdict.sign, verdict.qualifier) == ("◐", f" {limit}")
 
 
+@pytest.mark.middle
 def test_a_state_that_needs_a_longer_stall_is_unreachable_only_within_the_limit():
     more = "\n    @reachable\n    def takes_over(self):\n        return self.leads[1]\n"
     cls = standby("up", "alone", 6, 100, more)
@@ -109,6 +110,7 @@ def test_the_standby_takes_over_in_a_longer_stall(count, fault):
 
 
 @pytest.mark.parametrize(("k", "period"), [(10, 100), middle(70, 0.5)])
+@pytest.mark.middle
 def test_a_silent_link_finds_what_no_stage_reaches(k, period):
     """The stall begins with a heartbeat, when the standby may have counted one or two misses already."""
     cls = standby("up", "alone", k, period)

@@ -80,6 +80,7 @@ def test_a_timeout_that_time_overtakes_is_named():
 @pytest.mark.soundness
 @settings(max_examples=cases(8), derandomize=True)
 @given(st.integers(1, 3), st.sampled_from([30, 5]))
+@pytest.mark.middle
 def test_a_bound_on_a_link_does_not_hide_a_slow_link(room, silence):
     verdict = explore(standby(1, silence, bound=f"within(self.net.count(0, 1) < {room})")).verdict("uniqueness")
     assert verdict.outcome.value == "violated" or f"while net.count(0, 1) < {room}" in verdict.qualifier

@@ -69,6 +69,7 @@ def uniqueness(bound, place, patience, **settings):
 
 
 @pytest.mark.parametrize(("bound", "place", "patience"), [FIRST, *(middle(*case) for case in OTHERS[::2])])
+@pytest.mark.middle
 def test_no_proof_if_the_timer_cannot_run_out(bound, place, patience):
     verdict = uniqueness(bound, place, patience, partitions=1)
     assert verdict.outcome is Outcome.VIOLATED or [cutoff.kind.value for cutoff in verdict.bounded_by] == [bound]

@@ -95,7 +95,7 @@ def compare_model(made: RandomModel, choice: int) -> Counter[Outcome]:
 
 
 @pytest.mark.soundness
-@batches(15, full=300)
+@batches(6, middle=15, full=300)
 def test_random_models_of_the_whole_language(seeds: range) -> None:
     assert len(sum(map_examples(compare_model, random_models(1), choices(), seeds=seeds), Counter())) > 1
 

@@ -239,7 +239,7 @@ def compare_with_explorer(model: Model, tally: Counter[str], properties: tuple[s
 
 
 @pytest.mark.soundness
-@batches(4, middle=8, full=32)
+@batches(2, middle=8, full=32)
 def test_random_protocols(seeds: range) -> None:
     def compare(made: RandomModel) -> Counter[str]:
         tally: Counter[str] = Counter()

@@ -91,11 +91,11 @@ def compare_election(seed, folder):
     return compare(model, seed, ["stability"] if is_about_stability else ())
 
 
-@batches(3, middle=12, full=300)
+@batches(1, middle=12, full=300)
 def test_protocols(seeds: range) -> None:
     require_answers(sum(map(compare_protocol, seeds), Counter()))
 
 
-@batches(5, middle=45, full=900)
+@batches(3, middle=45, full=900)
 def test_elections(seeds: range, tmp_path) -> None:
     require_answers(sum((compare_election(seed, tmp_path) for seed in seeds), Counter()))

@@ -94,6 +94,7 @@ class Deferring(RaftTimed):
 
 
 @pytest.mark.soundness
+@pytest.mark.middle
 def test_a_message_that_ripens_forces_no_tie() -> None:
     settings = {"n": 2, "latency": 5, "slow_links": 0, "properties": "recovery", "bounded": True}
     assert check(Deferring, **settings).failover.time == check(Deferring, resolution=5, **settings).failover.time == 405
@@ -124,6 +125,7 @@ class Ladder(Election):
 
 
 @pytest.mark.soundness
+@pytest.mark.middle
 def test_a_bound_is_exact_across_more_than_sixteen_clocks() -> None:
     assert check(Ladder, n=19, slack=1, properties="recovery").failover.time == 19 * 110
     assert check(Ladder, n=19, properties="uniqueness").verdict("no model error").outcome is Outcome.MODEL_ERROR

@@ -37,12 +37,14 @@ def test_raft_fails_over_within_its_longest_timeout_and_two_latencies(changes) -
 
 
 @pytest.mark.quick
+@pytest.mark.middle
 def test_odd_microseconds_have_no_more_zones() -> None:
     odd = {"period": 100_003, "shortest": 1_000_003, "longest": 2_000_003, "latency": 5_003}
     coarse, fine = (check("raft-timed", n=3, properties="uniqueness", **ETCD | times) for times in ({}, odd))
     assert fine.holds and fine.figures.states == coarse.figures.states
 
 
+@pytest.mark.middle
 def test_a_loop_is_replayed_with_its_times() -> None:
     settings = {"n": 2, "period": 100_000, "latency": 5_001, "answer": 50_000, "result": 200_000}
     trace = check("bully-timed", silence=105_001, properties="recovery", **settings).violated["recovery"].trace
@@ -79,6 +81,7 @@ class Watchdog(Election):
 
 
 @pytest.mark.parametrize("patience", [(1008, 1008), (1007, 1008), (1008, 1007)])
+@pytest.mark.middle
 def test_a_timeout_fails_only_if_it_can_expire_on_some_node(patience, monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     outcome = check(Watchdog, patience=patience, properties="uniqueness").verdict("no model error").outcome
@@ -103,6 +106,7 @@ def test_the_audit_notices_zones_that_miss_late_messages(monkeypatch) -> None:
         check(Watchdog, patience=1007, properties="uniqueness")
 
 
+@pytest.mark.middle
 def test_too_many_zones_leave_a_partial_answer() -> None:
     result = check("raft-timed", n=3, properties="recovery", memory="40M", **ETCD | {"slow_links": 1})
     recovery = result.verdict("recovery")

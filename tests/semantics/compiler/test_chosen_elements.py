@@ -105,7 +105,7 @@ def test_interpreting_does_not_grow_with_the_type(collection):
 
 
 @pytest.mark.soundness
-@batches(7, full=42)
+@batches(2, middle=7, full=42)
 def test_against_all_values(seeds, monkeypatch):
     def answer(cls, least, engine):
         monkeypatch.setattr(chosen_elements, "threshold", lambda usual, low: least)

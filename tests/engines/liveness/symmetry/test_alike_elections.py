@@ -44,14 +44,14 @@ def needs_all_states(run: Run) -> bool:
 
 
 @pytest.mark.soundness
-@batches(3, middle=12, full=32)
+@batches(1, middle=12, full=32)
 def test_elections_with_durations(seeds: range) -> None:
     for seed in seeds:
         assert not needs_all_states(compared(alike_election, seed))
 
 
 @pytest.mark.soundness
-@batches(5, middle=16, full=60)
+@batches(2, middle=16, full=60)
 def test_elections_by_coins(seeds: range) -> None:
     for seed in seeds:
         run = compared(coin_election, seed)
