@@ -12,6 +12,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import pairwise
 from math import inf
 
 from conclave.systems.logs.event import RESTARTED, Event, FactKind, Logs
@@ -50,8 +51,6 @@ class _HashicorpParser(RaftParser):
         self.cluster = cluster
         self.last_leader = ""
         """The leader before the member timed out."""
-        self.timed_out = True
-        """Whether the next candidacy follows a timeout rather than a leadership transfer."""
         self.step_down_reason = ""
         self.has_raced = False
         """Whether it is unknown if the member follows in the term of its candidacy or in the previous one."""
@@ -148,7 +147,6 @@ class _HashicorpParser(RaftParser):
         self.add_fact(FactKind.STARTS, 0, "" if is_new else "again")
         self.role = "FOLLOWER"
         self.leader = None
-        self.timed_out = False
 
     def on_follow(self, fields: Fields) -> None:
         """Handle stepping down. Unless an earlier line gave a reason, the member saw a higher term."""
@@ -161,7 +159,6 @@ class _HashicorpParser(RaftParser):
         self.role = "FOLLOWER"
         self.leader = None
         self.step_down_reason = ""
-        self.timed_out = False
 
         if fields["leader"] not in ("", self.name):
             self.follow_leader(fields["leader"])
@@ -169,28 +166,27 @@ class _HashicorpParser(RaftParser):
 
     def on_time_out(self, fields: Fields) -> None:
         self.last_leader = fields.get("leader", "") if self.entry.name == "time_out" else ""
-        self.timed_out = True
 
     on_try_again = on_time_out
 
     def on_stand(self, fields: Fields) -> None:
         """Handle a candidacy, which starts with a pre-vote if enabled, except after a leadership transfer."""
         term = int(fields["term"])
-        time = self.entry.line.time
-        self.add_fact(FactKind.SEEKS, term, "" if self.timed_out else f"{self.cluster.leader_at(time)} handed over")
+        line = self.entry.line
+        why = f"{self.cluster.leader_at(line.time)} handed over" if line in self.cluster.transfers else ""
+        self.add_fact(FactKind.SEEKS, term, why)
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
             self.follow_leader(self.last_leader)
 
-        if self.cluster.uses_pre_vote is not False and self.timed_out:
+        if self.cluster.is_self_vote(self.entry):
+            self.become_candidate(term)
+        else:
             self.reach(term - 1)
             self.observe().had["term"] = term - 1
             self.role = "FOLLOWER"
             self.leader = None
-        else:
-            self.become_candidate(term)
         self.last_leader = ""
-        self.timed_out = False
 
     def on_would_win(self, fields: Fields) -> None:
         self.become_candidate(int(fields["term"]))
@@ -259,8 +255,10 @@ class _Cluster:
     def __init__(self, members: MemberLogs) -> None:
         by_member = members.entries
         entries = members.all_entries
-        self.uses_pre_vote = _uses_pre_vote(entries)
-        """None if no line shows whether pre-votes are enabled."""
+        keys = {key for entry in entries for key in entry.fields}
+        self.uses_pre_vote = "pre_vote" in keys or not keys & {"last-leader", "is_old"}
+        """Whether pre-votes may be enabled. Old versions have none."""
+        self.transfers = {line for log in by_member.values() for line in _transfers(log)}
         self.wins = {name: list(_wins(name, log)) for name, log in by_member.items()}
         self.win_at = {win.line: win for wins in self.wins.values() for win in wins}
         self.won = {(win.name, win.term): win for win in self.win_at.values()}
@@ -284,17 +282,16 @@ class _Cluster:
         }
         self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
 
-        self.candidacies = {(name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)}
+        self.candidacies = {
+            (name, int(e.fields["term"])) for name, log in by_member.items() for e in log if self.is_self_vote(e)
+        }
         self.candidacies |= set(self.won)
         self.voters_of = {win: self._voters(win, members) for win in self.win_at.values()}
 
-    def _self_vote_terms(self, entries: Sequence[LogEntry]) -> Iterator[int]:
-        timed_out = True
-        for e in entries:
-            if e.name == "would_win" or (e.name == "stand" and not (timed_out and self.uses_pre_vote is not False)):
-                yield int(e.fields["term"])
-            if e.name in (*TIMEOUTS, "stand", "follow", "start"):
-                timed_out = e.name in TIMEOUTS
+    def is_self_vote(self, entry: LogEntry) -> bool:
+        if entry.name == "stand":
+            return not self.uses_pre_vote or entry.line in self.transfers
+        return entry.name == "would_win"
 
     def _voters(self, win: _Win, members: MemberLogs) -> list[str]:
         """Pick plausible voters for ``win``. A member that later logs an earlier term is the last choice."""
@@ -364,13 +361,10 @@ def _wins(name: str, entries: Sequence[LogEntry]) -> Iterator[_Win]:
             term = 0
 
 
-def _uses_pre_vote(entries: Sequence[LogEntry]) -> bool | None:
-    """Return whether pre-votes are enabled, or None if unknown. Old versions have none."""
-    if any("pre_vote" in entry.fields for entry in entries):
-        return True
-    if any(entry.fields.keys() & {"last-leader", "is_old"} for entry in entries):
-        return False
-    return None
+def _transfers(entries: Sequence[LogEntry]) -> Iterator[Line]:
+    """Yield the lines of the candidacies that follow a leadership transfer rather than a timeout."""
+    marks = (entry for entry in entries if entry.name in (*TIMEOUTS, "stand", "follow", "start"))
+    return (entry.line for last, entry in pairwise(marks) if entry.name == "stand" and last.name not in TIMEOUTS)
 
 
 def _read(by_address: MemberLogs) -> Logs:
@@ -380,7 +374,7 @@ def _read(by_address: MemberLogs) -> Logs:
     for member in parsers:
         member.read(members.entries.get(member.name, ()))
 
-    acts = evidence(members, cluster.uses_pre_vote is not False)
+    acts = evidence(members, cluster.uses_pre_vote)
     return build_logs(parsers, (*members.missing, *cluster.unnamed), {**RAFT, "prevote": False}, acts)
 
 
