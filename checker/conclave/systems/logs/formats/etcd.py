@@ -41,7 +41,6 @@ PATTERNS = {
     r"at term (?P<term>\d+)",
     "ask": ME + OWN_LOG + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
     "refusal": ME + r"received (?P<kind>\w+) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
-    "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
     "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
     "role": ME + r"became (?P<role>follower|candidate|pre-candidate|leader) at term (?P<term>\d+)",
     "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from (?P<former>\w+) to) (?P<leader>\w+) "
@@ -79,12 +78,9 @@ def _find(line: Line) -> tuple[str, Fields] | None:
         fields = {**fields, "voters": " ".join(f"{int(voter):x}" for voter in fields["voters"].split())}
     if name == "start" and fields["voters"]:
         fields = {**fields, "voters": fields["voters"].replace(",", " ")}
-    if name == "old_vote":
-        name = "vote"
-        fields = {**fields, "kind": "MsgVoteResp"}
-    if name == "request" and fields["kind"] == "vote":  # up to 3.0
-        fields = {**fields, "kind": "MsgVote"}
-    if name == "request" and (fields["kind"] or "MsgVote") not in KINDS:
+    if name in ("request", "vote") and fields["kind"] in ("vote", None):  # up to 3.0
+        fields = {**fields, "kind": "MsgVote" if name == "request" else "MsgVoteResp"}
+    if name == "request" and fields["kind"] not in KINDS:
         return None
     return name, fields
 
@@ -204,7 +200,7 @@ class _EtcdParser(RaftParser):
 
     def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its higher term belongs to the same step."""
-        kind = KINDS[fields["kind"] or "MsgVote"]
+        kind = KINDS[fields["kind"]]
         term = _term(fields["term"])
         vote = None if fields["vote"] == "0" else fields["vote"]
         is_cast = fields["what"] in ("cast", "voted")

@@ -7,16 +7,18 @@ from conclave.systems.logs.elections import NO_RESPONSE
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.log_line import Line
 
-NAMES_TRUE_LEADER = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
-"""After any other message with a higher term, etcd up to 3.2 wrongly logs the sender as its leader."""
+SENDER_DID = {"MsgVote": "stood", "MsgApp": "led", "MsgHeartbeat": "led", "MsgSnap": "led"}
+"""What a message shows about its sender in the message's term.
+
+After any other message with a higher term, etcd up to 3.2 wrongly logs the sender as its leader.
+"""
 
 
 def evidence(members: MemberLogs) -> Evidence:
     """Return the acts of all members. A kind of line that no log contains may have been filtered out."""
-    kinds = {line.name for line in members.all_entries}
     roles = {fields.get("role") for fields in members.all_fields}
     is_shown = {
-        ActKind.VOTE: "ask" in kinds or "request" in kinds,
+        ActKind.VOTE: members.has("ask", "request"),
         ActKind.STAND: "candidate" in roles,
         ActKind.WIN: "candidate" in roles or "leader" in roles,
     }
@@ -80,8 +82,8 @@ class _RoleTracker:
         if entry.name == "higher":
             sender = fields["sender"]
             yield Act(ActKind.TERM, line, int(fields["old"]))
-            self.false_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, sender)
-            verb = _what_sender_did(fields["kind"])
+            self.false_leader = None if fields["kind"] in SENDER_DID else (term, sender)
+            verb = SENDER_DID.get(fields["kind"], "was")
             yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
 
         former = fields["leader"] if entry.name == "no_leader" else fields.get("former")
@@ -142,15 +144,6 @@ class _RoleTracker:
         is_binding = answer.kind is ActKind.VOTE and not is_pre_vote
         self.voted = term, entry.fields["sender"] if is_binding else earlier_vote
         yield answer
-
-
-def _what_sender_did(message_kind: str) -> str:
-    """Return the verb for what a message shows about its sender in the message's term."""
-    if message_kind == "MsgVote":
-        return "stood"
-    if message_kind in NAMES_TRUE_LEADER:
-        return "led"
-    return "was"
 
 
 def _vote_response(entry: LogEntry, term: int, is_pre_vote: bool) -> Act:
