@@ -103,7 +103,8 @@ class Logs:
     parameters: the model parameters that the logs determine.
     complete: whether every step is logged or inferred, so that no hidden steps must be guessed.
     missing: members without a log.
-    unread: lines that seem to concern elections but cannot be parsed.
+    unread: lines that seem to concern elections but cannot be parsed, each with the older version in whose wording
+        it is, if any.
     relevant: the number of lines that concern elections, out of ``total``.
     hint: why the logs are insufficient, and the remedy.
     """
@@ -113,7 +114,7 @@ class Logs:
     complete: bool = False
     facts: tuple[Fact, ...] = ()
     missing: tuple[str, ...] = ()
-    unread: tuple[Line, ...] = ()
+    unread: Mapping[Line, str] = field(default_factory=dict)
     relevant: int = 0
     total: int = 0
     hint: str = ""
@@ -135,8 +136,6 @@ class Logs:
     """Whether the steps of the shipped model depend on the state of other nodes, so that wrong clocks matter."""
     term: str = "term"
     """The system's word for a term."""
-    older: Mapping[Line, str] = field(default_factory=dict)
-    """The ``unread`` lines that are in the wording of an older version, with that version."""
     is_size_unknown: bool = False
     """Whether the logs have one member, and nothing shows that the cluster has no others."""
 

@@ -375,8 +375,8 @@ def _describe_gaps(matcher: StepMatcher, moves: list[MatchedStep]) -> Iterator[s
 def _describe_unread_lines(logs: Logs) -> Iterator[str]:
     """Yield a doubt for each old version whose wording occurs, and one for the lines that are just unreadable."""
     by_version: dict[str, list[Line]] = {}
-    for line in logs.unread:
-        by_version.setdefault(logs.older.get(line, ""), []).append(line)
+    for line, version in logs.unread.items():
+        by_version.setdefault(version, []).append(line)
 
     for version, lines in by_version.items():
         named = "; ".join(f"{line.location}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])

@@ -106,7 +106,7 @@ class LogFiles:
 
         # Members without a log count as down only if they are a minority.
         missing = logs.missing if logs.complete else members.missing
-        down = (logs.down or members.down) if len(missing) < len(members.entries) else ()
+        down = members.down if len(missing) < len(members.entries) else ()
         down = tuple(name for name in missing if name in down)
         missing = tuple(name for name in missing if name not in down)
 
@@ -115,7 +115,7 @@ class LogFiles:
         if len(missing) <= len(unmatched) + len(matched) - len(used) and not _must_have_logged(logs, missing):
             missing, unidentified = (), missing  # they have logs, but without lines about elections
 
-        unread, older = self._unread_lines(log_format, matched, unmatched)
+        unread = self._unread_lines(log_format, matched, unmatched)
         times = {
             name: [*(time for k in (0, -1) for time in matched[lines[k].line.file].times), lines[-1].line.time]
             for name, lines in members.entries.items()
@@ -127,8 +127,7 @@ class LogFiles:
             model=log_format.model,
             relevant=sum(len(file.entries) for file in matched.values()) + len(unread),
             total=sum(file.reader.total for file in self.files.values()),
-            unread=tuple(unread),
-            older=older,
+            unread=unread,
             missing=missing,
             down=down,
             unidentified=unidentified,
@@ -139,15 +138,14 @@ class LogFiles:
 
     def _unread_lines(
         self, log_format: LogFormat, matched: Collection[str], unmatched: Collection[str]
-    ) -> tuple[list[Line], dict[Line, str]]:
-        """Return the lines about elections that cannot be parsed, and the version of those in an old wording."""
-        unread = [line for name in (*matched, *unmatched) for line in self.files[name].unread]
-        older = {line: version for line in unread if (version := log_format.older_version(line))}
+    ) -> dict[Line, str]:
+        """Return the lines about elections that cannot be parsed, with the version of those in an old wording."""
+        lines = [line for name in (*matched, *unmatched) for line in self.files[name].unread]
+        lines = [line for line in lines if line.file in matched or not line.is_malformed]
+        versions = {line: log_format.older_version(line) for line in lines}
 
         # Lines were collected while the format was open, so some look relevant only to another format.
-        unread = [line for line in unread if line in older or log_format.is_relevant(line)]
-        unread = [line for line in unread if line.file in matched or not line.is_malformed]
-        return unread, older
+        return {line: version for line, version in versions.items() if version or log_format.is_relevant(line)}
 
     def _detect_format(self, to_end: bool) -> LogFormat:
         if to_end and not any(file.entries for file in self.files.values()):
