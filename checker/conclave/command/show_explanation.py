@@ -20,15 +20,12 @@ from conclave.systems.logs.elections import FailedElection
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation
 from conclave.systems.logs.leaders import LeaderPeriod
-from conclave.systems.logs.log_line import Line
+from conclave.systems.logs.log_line import Line, abbreviate
 from conclave.systems.logs.rules import Breach
 from conclave.systems.logs.step_matcher import StuckEvent
 
 PROPERTY = "explained"
 MAX_LINE_LENGTH = 200
-
-_CLOCK_LENGTH = len("12:34:56.789")
-"""Times are shown to the millisecond."""
 
 MAX_ROWS = 30
 """Longer tables show only their first and last rows."""
@@ -137,7 +134,7 @@ def _late_start_text(logs: Logs) -> str:
     latest = max(logs.already_running.values(), key=lambda line: line.time)
     since = latest.location
     if latest.clock:
-        since = f"{latest.clock[:_CLOCK_LENGTH]} ({latest.location})"
+        since = f"{latest.when} ({latest.location})"
     logs_text = "its log" if len(logs.already_running) == 1 else "their logs"
     return f"{join_with_and(logs.already_running)} already ran when {logs_text} began: explained from {since} on"
 
@@ -145,7 +142,7 @@ def _late_start_text(logs: Logs) -> str:
 def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
     for lead in leads:
-        since = _time_or_place(lead.line)
+        since = lead.line.when
         if lead.is_implied:
             since = f"before {since}"
         gap = ""
@@ -157,7 +154,7 @@ def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]
 
 def _length_text(lead: LeaderPeriod) -> str:
     if lead.end is not None:
-        return f"until {_time_or_place(lead.end)}"
+        return f"until {lead.end.when}"
     if lead.is_implied or not lead.line.time:  # its start is not known
         return ""
     if lead.seconds is None:
@@ -171,8 +168,8 @@ def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
         times = {0: "never", 1: "once"}.get(f.times, f"{f.times} times")
         terms = " to ".join(map(str, dict.fromkeys(f.terms)))
         votes = _votes_text(f)
-        last = "" if f.last is f.first else _time_or_place(f.last)
-        rows.append((f.candidate, times, terms, _time_or_place(f.first), last, votes, printable(f.why)))
+        last = "" if f.last is f.first else f.last.when
+        rows.append((f.candidate, times, terms, f.first.when, last, votes, printable(f.why)))
     _print_table(rows)
 
 
@@ -189,10 +186,6 @@ def _votes_text(failure: FailedElection) -> str:
     if failure.needed > majority or (failure.needed and failure.voters < 2):
         text += f", needs {failure.needed}"
     return text
-
-
-def _time_or_place(line: Line) -> str:
-    return line.clock[:_CLOCK_LENGTH] or line.location
 
 
 def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
@@ -253,12 +246,7 @@ def _quoted(line: Line) -> str:
     hashicorp_fields = {key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"}
     fields = line.fields.get("attr") or hashicorp_fields
     suffix = json.dumps(fields) if fields else ""
-    text = printable(f"{line.message or line.text} {suffix}".strip())
-
-    if len(text) <= MAX_LINE_LENGTH:
-        return text
-    half = MAX_LINE_LENGTH // 2
-    return f"{text[:half]} … {text[-half:]}"
+    return abbreviate(printable(f"{line.message or line.text} {suffix}".strip()), MAX_LINE_LENGTH)
 
 
 def _event_location(event: Event) -> str:

@@ -165,8 +165,7 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
         if act.votes is not None:
             attempt.votes = act.votes
     elif act.kind is ActKind.QUIT:
-        when = act.line.clock[:12] or act.line.location
-        attempt.end_reason = f"the last attempt ended at {when}, when {act.why}"
+        attempt.end_reason = f"the last attempt ended at {act.line.when}, when {act.why}"
         if attempt.refusals.get(act.other or "") == NO_RESPONSE:
             del attempt.refusals[act.other or ""]
     elif act.kind is ActKind.WIN:

@@ -36,7 +36,7 @@ from conclave.systems.logs.leaders import (
     leader_periods,
     leaders_named_by_followers,
 )
-from conclave.systems.logs.log_line import Line
+from conclave.systems.logs.log_line import Line, abbreviate
 from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
 from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
@@ -379,7 +379,8 @@ def _describe_unread_lines(logs: Logs) -> Iterator[str]:
         by_version.setdefault(version, []).append(line)
 
     for version, lines in by_version.items():
-        named = "; ".join(f"{line.location}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])
+        texts = {line: " ".join(line.text.split()) for line in lines[:MAX_SHOWN_LINES]}
+        named = "; ".join(f"{line.location}: {abbreviate(text, MAX_LINE_LENGTH)}" for line, text in texts.items())
         more = f"; and {len(lines) - MAX_SHOWN_LINES} more" if len(lines) > MAX_SHOWN_LINES else ""
         count = plural(len(lines), "line")
         if version:
@@ -406,11 +407,3 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
         yield hidden
     if stuck and not is_complete:
         yield "the search was given up: not all ways to explain the lines were tried. Give the logs of a shorter time"
-
-
-def _abbreviate(line: Line) -> str:
-    text = " ".join(line.text.split())
-    if len(text) <= MAX_LINE_LENGTH:
-        return text
-    half = MAX_LINE_LENGTH // 2
-    return f"{text[:half]} … {text[-half:]}"

@@ -30,3 +30,15 @@ class Line:
     @property
     def location(self) -> str:
         return f"{self.file}:{self.number}"
+
+    @property
+    def when(self) -> str:
+        """The time of day to the millisecond, or else the location."""
+        return self.clock[: len("12:34:56.789")] or self.location
+
+
+def abbreviate(text: str, max_length: int) -> str:
+    if len(text) <= max_length:
+        return text
+    half = max_length // 2
+    return f"{text[:half]} … {text[-half:]}"
