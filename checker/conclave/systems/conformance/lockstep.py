@@ -17,7 +17,7 @@ from typing import Any
 from conclave.base.errors import ConclaveError, InternalError, UsageError
 from conclave.language.classes.bound_rules import Rule, RuleAction
 from conclave.language.classes.referenced_names import is_mentioned
-from conclave.language.data.types import Plain
+from conclave.language.data.types import MapType, Plain
 from conclave.language.data.values import show, to_view
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.network import Links, Order
@@ -29,7 +29,7 @@ from conclave.semantics.traces.replay import trace_step
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.conformance.abstraction import TypeMismatch, denotes, to_model_value
 from conclave.systems.conformance.driver import CallTimeout, SystemDriver
-from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState, VariableSlot
+from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState
 
 Link = tuple[str, Plain, Plain]
 """Network, source and target."""
@@ -138,28 +138,34 @@ class Lockstep:
         return Difference("\n".join(dict.fromkeys(problems)), trace, self.start, self.path)
 
     def _view_differences(self) -> Iterator[str]:
+        model = self.setup.concrete
+        values = dict(zip(model.variables, self.state, strict=True))
         for party in self.setup.live_parties(self.state):
             view = self.driver.call("view", party)
             if not isinstance(view, Mapping):
                 raise UsageError(f'view({show(party)}) returns {view!r}; return variables by name: {{"leader": 2}}')
             for name, value in view.items():
                 self.setup.compared.add(name)
-                slot = self.setup.slot(party, name)
-                if slot:
-                    yield from self._slot_difference(slot, value)
+                if name in values and name not in model.networks:
+                    yield from self._variable_difference(party, name, values[name], value)
                 else:
                     yield from self._query_difference(party, name, value)
 
-    def _slot_difference(self, slot: VariableSlot, value: Any) -> Iterator[str]:
-        expected = slot.read(self.state)
-        var_type = slot.type
+    def _variable_difference(self, party: Plain, name: str, expected: Plain, value: Any) -> Iterator[str]:
+        """Compare ``value`` with a variable, or with the party's entry in it."""
+        var_type = self.setup.concrete.variables[name]
+        if isinstance(var_type, MapType) and party in var_type.domain:
+            name = f"{name}[{show(party)}]"
+            expected = expected[var_type.keys.index(party)]
+            var_type = var_type.element_type
+
         try:
             actual = to_model_value(var_type, value, expected)
         except TypeMismatch as error:
-            yield f"{slot.name} is {var_type.show(expected)} in the model; in the system {error}"
+            yield f"{name} is {var_type.show(expected)} in the model; in the system {error}"
             return
         if actual != expected:
-            yield f"{slot.name} is {var_type.show(expected)} in the model, and {var_type.show(actual)} in the system"
+            yield f"{name} is {var_type.show(expected)} in the model, and {var_type.show(actual)} in the system"
 
     def _query_difference(self, party: Plain, name: str, value: Any) -> Iterator[str]:
         model = self.setup.visible

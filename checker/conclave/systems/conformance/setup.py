@@ -10,8 +10,7 @@ import numpy as np
 from conclave.base.errors import UsageError
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.sizes import Overflow
-from conclave.language.data.types import MapType, Plain, Type
-from conclave.language.data.values import show
+from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.semantics.compiler.compile import compile_model
@@ -77,19 +76,6 @@ class LazyStateGraph:
         return tuple(edge for edge in edges if edge.step.rule not in (rule.name for rule in HORIZONS))
 
 
-@dataclass(frozen=True)
-class VariableSlot:
-    """The position in a state of a variable, or of one party's entry in it."""
-
-    name: str
-    type: Type
-    variable: int
-    key: int | None = None
-
-    def read(self, state: State) -> Plain:
-        return state[self.variable] if self.key is None else state[self.variable][self.key]
-
-
 class ConformanceSetup:
     """Data shared by all runs. ``size_warning`` explains why the model's inferred open sizes may be too small."""
 
@@ -106,7 +92,6 @@ class ConformanceSetup:
         self._interpreter = Interpreter(self.concrete)
         self.outcome = lru_cache(CACHE_SIZE)(self._outcome)
         self.live_parties = lru_cache(CACHE_SIZE)(self._live_parties)
-        self.slot = cache(self._slot)
 
         self.steps = 0
         """Total number of steps that systems have taken."""
@@ -128,13 +113,3 @@ class ConformanceSetup:
     def _live_parties(self, state: State) -> tuple[Plain, ...]:
         self.visible.load(state)
         return tuple(party for party in self.parties if self.visible.is_up(party))
-
-    def _slot(self, party: Plain, name: str) -> VariableSlot | None:
-        value_type = self.concrete.variables.get(name)
-        if value_type is None or name in self.concrete.networks:
-            return None
-
-        index = list(self.concrete.variables).index(name)
-        if isinstance(value_type, MapType) and party in value_type.domain:
-            return VariableSlot(f"{name}[{show(party)}]", value_type.element_type, index, value_type.keys.index(party))
-        return VariableSlot(name, value_type, index)
