@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
+from conclave.engines.every_n.validation.errors import NotCovered, NotValidated
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_history
 from conclave.language.properties import Property, TemporalProperty
@@ -31,6 +32,10 @@ others undecided. Equal shares would cut off the first, which is uniqueness and 
 
 def failed_test(problem: object) -> str:
     return f"the proof failed its test: {problem}. This is a bug in Conclave: please report it"
+
+
+def failed_validation(problem: NotValidated) -> str:
+    return f"the proof is not validated: {problem}" if isinstance(problem, NotCovered) else failed_test(problem)
 
 
 def search_deadline(request: Request, waiting: int = 0) -> Deadline:

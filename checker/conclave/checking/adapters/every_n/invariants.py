@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
-from conclave.checking.adapters.every_n.failed_proofs import failed_test, with_diagnosis
+from conclave.checking.adapters.every_n.failed_proofs import failed_validation, with_diagnosis
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.adapters.every_n.termination import Answer
 from conclave.checking.asking.unknown import out_of_time, stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
+from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.language.properties import Property
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
@@ -41,7 +40,6 @@ class InvariantVerdicts:
         from conclave.engines.every_n.invariants.proof import ProofGap
         from conclave.engines.every_n.prover import LemmasNeeded
 
-        started = time.perf_counter()
         try:
             with deadline_scope(limit):
                 proof = self._prover.prove(prop.function, lambda: self._refutation(prop) is not None)
@@ -53,13 +51,11 @@ class InvariantVerdicts:
             if (refutation := self._refutation(prop)) is None:
                 raise
             return refutation, []
-        seconds = time.perf_counter() - started
 
         if isinstance(proof, ProofGap):
             self.gaps[prop.name] = proof
-            return self._builder.build(prop, Outcome.UNKNOWN, self._describe_gap(prop, proof), seconds=seconds), []
-        verdict, notes = self._validated(prop, proof)
-        return replace(verdict, seconds=seconds), notes
+            return self._builder.build(prop, Outcome.UNKNOWN, self._describe_gap(prop, proof)), []
+        return self._validated(prop, proof)
 
     def guessed_methods(self, name: str) -> tuple[LemmaSource, Iterator[list[str]]]:
         from conclave.engines.every_n.invariants.lemma_source import LemmaSource
@@ -74,16 +70,11 @@ class InvariantVerdicts:
         return self._small.counterexamples([prop.name]).get(prop.name)
 
     def _validated(self, prop: Property, proof: Proof) -> Answer:
-        from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
-
         prover = self._prover
         try:
             validated = prover.validate(prop.function, proof)
-        except NotCovered as problem:
-            reason = f"the proof is not validated: {problem}"
-            return self._builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position), []
-        except TranslationMismatch as problem:
-            return self._builder.build(prop, Outcome.UNKNOWN, failed_test(problem), position=problem.position), []
+        except NotValidated as problem:
+            return self._builder.build(prop, Outcome.UNKNOWN, failed_validation(problem), position=problem.position), []
 
         notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
         notes.append(f"for {prop.name}, {validated}")

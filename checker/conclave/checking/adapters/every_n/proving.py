@@ -11,6 +11,8 @@ Beside the explorer, the engine reports only proofs: its counterexamples would b
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
@@ -173,24 +175,25 @@ class _Attempt:
             asked = [*(prop.name for prop in self._properties), *_errors_to_search(request)]
             self._decided = self._small.counterexamples(asked, FIRST_SIZES)
         for prop in filter(self._is_open, self._liveness):
-            if answer := self._termination.decide_at_once(prop):
-                self._record(self._termination, answer)
+            self._ask(self._termination, partial(self._termination.decide_at_once, prop))
 
         waiting = [invariant for invariant in self._invariants if self._is_open(invariant)]
         while waiting:
             invariant = waiting.pop(0)
-            self._record(induction, induction.decide(invariant, search_deadline(request, len(waiting))))
+            self._ask(induction, partial(induction.decide, invariant, search_deadline(request, len(waiting))))
         for prop in filter(self._is_open, self._liveness):
-            self._record(self._termination, self._termination.decide(prop))
+            self._ask(self._termination, partial(self._termination.decide, prop))
 
     def _is_open(self, prop: Property | TemporalProperty) -> bool:
         return prop.name not in self._decided
 
-    def _record(self, prover: InvariantVerdicts | TerminationVerdicts, answer: Answer) -> None:
-        verdict, notes = answer
-        self._provers[verdict.property] = prover
-        self._decided[verdict.property] = verdict
-        self._notes += notes
+    def _ask(self, prover: InvariantVerdicts | TerminationVerdicts, decide: Callable[[], Answer | None]) -> None:
+        started = time.perf_counter()
+        if answer := decide():
+            verdict, notes = answer
+            self._provers[verdict.property] = prover
+            self._decided[verdict.property] = replace(verdict, seconds=time.perf_counter() - started)
+            self._notes += notes
 
     def _diagnosed(self, verdict: Verdict) -> Verdict:
         prover = self._provers.get(verdict.property)

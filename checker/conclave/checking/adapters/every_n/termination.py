@@ -7,16 +7,16 @@ its formulas have been validated against the compiled model.
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
-from conclave.checking.adapters.every_n.failed_proofs import failed_test
+from conclave.checking.adapters.every_n.failed_proofs import failed_validation
 from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
+from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
@@ -55,19 +55,18 @@ class TerminationVerdicts:
 
         Raise ``ModelMistake`` or ``UsageError`` if the model says why the property holds, but cannot be translated.
         """
-        started = time.perf_counter()
         is_argued = self._is_argued(prop) and not forgets_nothing(self._request.model)
         try:
             termination = self._termination
         except (ModelMistake, UsageError) as problem:
             if is_argued:
                 raise
-            return self._refused(prop, problem, started)
+            return self._refused(prop, problem)
 
         try:
             conditions = termination.conditions_for(prop)
         except ModelMistake as problem:
-            return self._refused(prop, problem, started)
+            return self._refused(prop, problem)
 
         self._conditions[prop.name] = conditions
         try:
@@ -75,36 +74,35 @@ class TerminationVerdicts:
         except ModelMistake as problem:
             if is_argued:
                 raise
-            return self._refused(prop, problem, started)
+            return self._refused(prop, problem)
 
         if proof is not None:
-            return self._validated(prop, proof, started)
+            return self._validated(prop, proof)
         if (obstacle := self._obstacle(prop)) is not None:
-            return self._unknown(prop, obstacle, started)
+            return self._unknown(prop, obstacle)
         return None
 
     def decide(self, prop: Property | TemporalProperty) -> Answer:
         """Search for a proof of a property that ``decide_at_once`` has left open. Raises the same errors."""
         from conclave.engines.every_n.termination.prover import NotProved
 
-        started = time.perf_counter()
         search = self._termination.prove if self._is_argued(prop) else self._termination.guess
         try:
             proof = search(prop.name, self._conditions[prop.name])
         except ModelMistake as mistake:
             if self._is_argued(prop):
                 raise
-            return self._refused(prop, mistake, started)
+            return self._refused(prop, mistake)
         except NotProved as failure:
             if failure.gap is not None:
                 self.gaps[prop.name] = failure.gap
-            return self._unknown(prop, f"no proof found: {failure}", started, cause=Cause.INCONCLUSIVE)
+            return self._builder.unknown(prop, Stop(Cause.INCONCLUSIVE, f"no proof found: {failure}")), []
         except OutOfTime:
             if not self._termination.pending or self._request.is_beside_explorer:
                 raise
             problem = f"{OutOfTime.after(self._request.deadline)}, while ruling out that {self._termination.pending}"
-            return self._unknown(prop, stop_with_remedy(Cause.TIME, problem).reason, started, cause=Cause.TIME)
-        return self._validated(prop, proof, started)
+            return self._builder.unknown(prop, stop_with_remedy(Cause.TIME, problem)), []
+        return self._validated(prop, proof)
 
     def guessed_methods(self, name: str) -> tuple[LemmaSource, Iterator[list[str]]]:
         return self._termination.guessed_methods(name, self._proofs[name])
@@ -126,36 +124,23 @@ class TerminationVerdicts:
         reason = f"nothing is guessed about the ends of runs if a model has {feature}"
         return f"{reason}: write {remedy}, or use --engine explorer"
 
-    def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof, started: float) -> Answer:
-        from conclave.engines.every_n.validation.errors import NotCovered, TranslationMismatch
-
+    def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof) -> Answer:
         termination = self._termination
         try:
             validated = termination.validate(proof)
-        except NotCovered as problem:
-            return self._unknown(prop, f"the proof is not validated: {problem}", started, problem.position)
-        except TranslationMismatch as problem:
-            return self._unknown(prop, failed_test(problem), started, problem.position)
+        except NotValidated as problem:
+            return self._unknown(prop, failed_validation(problem), problem.position)
 
-        seconds = time.perf_counter() - started
         notes = [f"the proof of {prop.name} uses the {part}" for part in termination.describe(proof)]
         notes.append(f"for {prop.name}, {validated}")
         self._proofs[prop.name] = proof
         self.certificates[prop.name] = partial(termination.certificate, proof)
-        return self._builder.limited_by(proof.limits).build(prop, Outcome.HOLDS, seconds=seconds), notes
+        return self._builder.limited_by(proof.limits).build(prop, Outcome.HOLDS), notes
 
-    def _refused(self, prop: Property | TemporalProperty, problem: ModelMistake | UsageError, started: float) -> Answer:
+    def _refused(self, prop: Property | TemporalProperty, problem: ModelMistake | UsageError) -> Answer:
         if isinstance(problem, ModelMistake):
-            return self._unknown(prop, f"{problem.problem}; {problem.remedy}", started, problem.position)
-        return self._unknown(prop, str(problem), started)
+            return self._unknown(prop, f"{problem.problem}; {problem.remedy}", problem.position)
+        return self._unknown(prop, str(problem))
 
-    def _unknown(
-        self,
-        prop: Property | TemporalProperty,
-        reason: str,
-        started: float,
-        position: Position | None = None,
-        cause: Cause = Cause.UNSUPPORTED,
-    ) -> Answer:
-        seconds = time.perf_counter() - started
-        return self._builder.unknown(prop, Stop(cause, reason), position=position, seconds=seconds), []
+    def _unknown(self, prop: Property | TemporalProperty, reason: str, position: Position | None = None) -> Answer:
+        return self._builder.unknown(prop, Stop(Cause.UNSUPPORTED, reason), position=position), []
