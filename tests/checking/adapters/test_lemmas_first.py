@@ -4,7 +4,7 @@ from itertools import product
 
 import pytest
 
-from conclave.checking.adapters.symbolic.lemmas_first import LemmaResult, choose
+from conclave.checking.adapters.symbolic.lemmas_first import choose
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.semantics.results.limits import Limit, LimitKind
@@ -26,10 +26,11 @@ def errors(outcome, *limits):
     return verdict(outcome, *limits, name=NO_MODEL_ERROR.name)
 
 
-FAILED = LemmaResult(verdict(Outcome.UNKNOWN), False)
-WHOLE = LemmaResult(verdict(Outcome.HOLDS), False)
-UNLESS_FULL = LemmaResult(verdict(Outcome.HOLDS, NO_FULL_LINK), False)
-CONDITIONAL = LemmaResult(verdict(Outcome.HOLDS, NO_ERRORS), True)
+FAILED = verdict(Outcome.UNKNOWN)
+WHOLE = verdict(Outcome.HOLDS)
+UNLESS_FULL = verdict(Outcome.HOLDS, NO_FULL_LINK)
+CONDITIONAL = verdict(Outcome.HOLDS, NO_ERRORS)
+UNLESS_LARGER = verdict(Outcome.HOLDS, Limit(LimitKind.OPEN_SIZE, "runs without a model error, with net capacity=2"))
 ERRORS = [None, errors(Outcome.UNKNOWN), errors(Outcome.MODEL_ERROR), errors(Outcome.HOLDS)]
 
 
@@ -42,8 +43,14 @@ def test_an_answer_of_the_fallback_always_wins():
 
 @pytest.mark.parametrize(
     ("lemmas", "alone", "after_unknown"),
-    [(FAILED, "????", "????"), (WHOLE, "✓✓✓✓", "✓✓✓✓"), (UNLESS_FULL, "✓✓?✓", "✓✓?✓"), (CONDITIONAL, "???✓", "????")],
-    ids=["failed", "whole", "unless full", "conditional"],
+    [
+        (FAILED, "????", "????"),
+        (WHOLE, "✓✓✓✓", "✓✓✓✓"),
+        (UNLESS_FULL, "✓✓?✓", "✓✓?✓"),
+        (CONDITIONAL, "???✓", "????"),
+        (UNLESS_LARGER, "???✓", "????"),
+    ],
+    ids=["failed", "whole", "unless full", "conditional", "open size"],
 )
 def test_a_proof_stands_only_as_far_as_model_errors_allow(lemmas, alone, after_unknown):
     model = ChangRoberts()
@@ -53,6 +60,6 @@ def test_a_proof_stands_only_as_far_as_model_errors_allow(lemmas, alone, after_u
 
 def test_a_proof_loses_its_caveat_only_if_errors_are_excluded_in_all_its_runs():
     model = ChangRoberts()
-    bounded = LemmaResult(verdict(Outcome.HOLDS, BOUND, NO_ERRORS), True)
+    bounded = verdict(Outcome.HOLDS, BOUND, NO_ERRORS)
     assert choose(model, bounded, None, errors(Outcome.HOLDS, BOUND)).limits == (BOUND,)
     assert choose(model, CONDITIONAL, None, errors(Outcome.HOLDS, BOUND)).limits == (NO_ERRORS,)

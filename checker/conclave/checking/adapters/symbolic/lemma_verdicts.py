@@ -44,7 +44,6 @@ from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBu
 class LemmaCheck:
     """Tries to prove the plain state properties and the temporal properties of a request.
 
-    conditional: the proofs that stand only if the model has no error. An error can end a loop, or hide a bad state.
     certificate_text: the last proof, if a certificate is wanted. The caller saves it once the verdict stands.
     """
 
@@ -55,7 +54,6 @@ class LemmaCheck:
         self._formulas = provable_formulas(request.selection)
         self._properties: dict[str, Property | TemporalProperty] = {prop.name: prop for prop in self._states}
         self._properties |= {prop.name: prop for prop in self._formulas}
-        self.conditional: set[str] = set()
         self.certificate_text = ""
 
     def verdicts(self, seconds: float | None, tolerated: OpenErrors) -> Iterator[Verdict]:
@@ -95,8 +93,6 @@ class LemmaCheck:
     def _holds(self, subject: ProofSystem, claim: Claim, proof: LemmaProof) -> Verdict:
         request = self._request
         prop = self._properties[claim.name]
-        if proof.open_errors is OpenErrors.ANY:
-            self.conditional.add(claim.name)
 
         limits = proof_limits(subject, proof.open_errors)
         extent = Extent(Method.SYMBOLIC, details=("by induction",), limits=limits)

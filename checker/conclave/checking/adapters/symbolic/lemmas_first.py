@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import NamedTuple
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
@@ -25,6 +24,7 @@ from conclave.engines.smt.lemmas.prover import OpenErrors
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
@@ -36,15 +36,12 @@ With all of it, a slow proof would leave no time for an easy counterexample. No 
 """
 
 
-class LemmaResult(NamedTuple):
-    """The verdict of the proof from lemmas on one property."""
+def _is_conditional(verdict: Verdict) -> bool:
+    return any(limit.kind in (LimitKind.MODEL_ERRORS, LimitKind.OPEN_SIZE) for limit in verdict.limits)
 
-    verdict: Verdict
-    is_conditional: bool
 
-    @property
-    def is_sufficient(self) -> bool:
-        return self.verdict.outcome is Outcome.HOLDS and not self.is_conditional
+def _is_sufficient(verdict: Verdict) -> bool:
+    return verdict.outcome is Outcome.HOLDS and not _is_conditional(verdict)
 
 
 def check_lemmas_first(request: Request, certificate: Path | None, fallback: Callable[[list[str]], Run]) -> Run:
@@ -55,7 +52,7 @@ def check_lemmas_first(request: Request, certificate: Path | None, fallback: Cal
 
     check = LemmaCheck(request, certificate)
     by_lemmas = _prove(request, check)
-    interrupted = any(result.verdict.cause is Cause.INTERRUPT for result in by_lemmas.values())
+    interrupted = any(verdict.cause is Cause.INTERRUPT for verdict in by_lemmas.values())
 
     left_out = dict(selection.left_out)
     by_fallback: dict[str, Verdict] = {}
@@ -82,28 +79,27 @@ def check_lemmas_first(request: Request, certificate: Path | None, fallback: Cal
     return timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
 
 
-def _prove(request: Request, check: LemmaCheck) -> dict[str, LemmaResult]:
+def _prove(request: Request, check: LemmaCheck) -> dict[str, Verdict]:
     seconds = request.deadline.remaining
     if seconds is not None and state_properties(request):
         seconds *= _LEMMA_SHARE
 
     # With counters, a conditional proof is useless: the fallback excludes errors only up to a lower limit of them.
     tolerated = OpenErrors.FULL_LINK if request.model.counting else OpenErrors.ANY
-    verdicts = list(check.verdicts(seconds, tolerated))
-    return {verdict.property: LemmaResult(verdict, verdict.property in check.conditional) for verdict in verdicts}
+    return {verdict.property: verdict for verdict in check.verdicts(seconds, tolerated)}
 
 
-def _left_to_fallback(request: Request, by_lemmas: Mapping[str, LemmaResult]) -> list[str]:
+def _left_to_fallback(request: Request, by_lemmas: Mapping[str, Verdict]) -> list[str]:
     """Return the names of the state properties for the fallback."""
     states = [prop.name for prop in request.selection.states]
-    temporal = [result for name, result in by_lemmas.items() if name not in states]
-    if request.selection.errors or any(result.is_conditional for result in temporal):
+    temporal = [verdict for name, verdict in by_lemmas.items() if name not in states]
+    if request.selection.errors or any(map(_is_conditional, temporal)):
         # Those that are proved are asked again, too, for a proof that leaves no model error open.
         return [NO_MODEL_ERROR.name, *states]
-    return [name for name in states if name not in by_lemmas or not by_lemmas[name].is_sufficient]
+    return [name for name in states if name not in by_lemmas or not _is_sufficient(by_lemmas[name])]
 
 
-def choose(model: Model, by_lemmas: LemmaResult | None, by_fallback: Verdict | None, errors: Verdict | None) -> Verdict:
+def choose(model: Model, by_lemmas: Verdict | None, by_fallback: Verdict | None, errors: Verdict | None) -> Verdict:
     """Return the verdict on one property, which at least one prover has tried.
 
     The fallback's verdict says more, so it wins, unless it would replace a sufficient proof with *unknown*.
@@ -113,18 +109,17 @@ def choose(model: Model, by_lemmas: LemmaResult | None, by_fallback: Verdict | N
     if by_lemmas is None:
         assert by_fallback is not None
         return by_fallback
-    if by_fallback is None or (by_fallback.outcome is Outcome.UNKNOWN and by_lemmas.is_sufficient):
+    if by_fallback is None or (by_fallback.outcome is Outcome.UNKNOWN and _is_sufficient(by_lemmas)):
         return _given_errors(model, by_lemmas, errors)
     return by_fallback
 
 
-def _given_errors(model: Model, result: LemmaResult, errors: Verdict | None) -> Verdict:
+def _given_errors(model: Model, proof: Verdict, errors: Verdict | None) -> Verdict:
     """Withdraw or strengthen a proof that leaves model errors open, according to the verdict on them."""
-    proof = result.verdict
     if not proof.extent.excludes_errors:
         return proof
     if errors is None or errors.outcome is Outcome.UNKNOWN:
-        return _withdrawn(proof, "may have") if result.is_conditional else proof
+        return _withdrawn(proof, "may have") if _is_conditional(proof) else proof
     if errors.outcome is not Outcome.HOLDS:
         return _withdrawn(proof, "has")
 
