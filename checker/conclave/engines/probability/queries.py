@@ -144,16 +144,13 @@ class ReachabilityQuery:
 
     def may_take(self, transitions: BoolArray) -> bool:
         """Return whether any of these transitions is enabled before the goal."""
-        mdp = self.mdp
-        is_enabled = np.logical_or.reduceat(mdp.weights(transitions) > 0, mdp.branches[mdp.choices[:-1]])
-        return bool((is_enabled & self.before_goal).any())
+        return bool(self.before_goal[self.mdp.sources[self.mdp.may_take(transitions)]].any())
 
     def costly_cycle_states(self, costs: NDArray[Any]) -> BoolArray:
         """Return the states in which a scheduler can incur cost without leaving their end component."""
         mask = np.zeros(self.mdp.states, np.bool_)
         if self.components.exist:
-            is_costly = ~self.mdp.all_branches(self.mdp.weights(costs) == 0)
-            mask[self.mdp.sources[is_costly & self.components.stays]] = True
+            mask[self.mdp.sources[self.mdp.may_take(costs) & self.components.stays]] = True
         return mask
 
     def _cost_quotient(self, costs: NDArray[Any]) -> tuple[QuotientMdp, UInt32Array, bool]:

@@ -201,40 +201,32 @@ class SystemCircuit:
 
     def __init__(self, encoding: Encoding) -> None:
         self.encoding = encoding
-        self._circuit = Circuit()
-        self._inputs: list[Literal] = []
+        self.circuit = Circuit()
+        """Callers may add gates, but no inputs."""
+        self.inputs: list[Literal] = []
+        """The bits of the state."""
         self.bit_ranges: list[range] = []
 
         names = {}
         for constant in encoding.now.terms:
             width = 1 if z3.is_bool(constant) else constant.size()
-            bits = [self._circuit.input() for _ in range(width)]
-            self.bit_ranges.append(range(len(self._inputs), len(self._inputs) + width))
-            self._inputs += bits
+            bits = [self.circuit.input() for _ in range(width)]
+            self.bit_ranges.append(range(len(self.inputs), len(self.inputs) + width))
+            self.inputs += bits
             names[constant.decl().name()] = bits
 
         self._names = names
-        self._blaster = BitBlaster(self._circuit, names)
+        self._blaster = BitBlaster(self.circuit, names)
         self._supports = [0, *(1 << bit for bit in range(self.bits))]
-
-    @property
-    def circuit(self) -> Circuit:
-        """The circuit itself. Callers may add gates, but no inputs."""
-        return self._circuit
 
     @property
     def bits(self) -> int:
         """The number of bits in a state."""
-        return len(self._inputs)
-
-    @property
-    def inputs(self) -> Sequence[Literal]:
-        """The bits of the state."""
-        return self._inputs
+        return len(self.inputs)
 
     def cone(self, *terms: Term) -> Cone:
         """Bit-blast Boolean terms over the encoding's ``now``."""
-        return cone_of(self._circuit, [self._blaster.truth(term) for term in terms])
+        return cone_of(self.circuit, [self._blaster.truth(term) for term in terms])
 
     def literal(self, term: Term) -> Literal:
         """Bit-blast a Boolean term over the encoding's ``now``."""
@@ -253,7 +245,7 @@ class SystemCircuit:
         def term(literal: Literal) -> Term:
             return z3.Not(by_number[literal >> 1]) if literal & 1 else by_number[literal >> 1]
 
-        for number, a, b in cone_of(self._circuit, literals).gates:
+        for number, a, b in cone_of(self.circuit, literals).gates:
             by_number[number] = z3.And(term(a), term(b))
         return [term(literal) for literal in literals]
 
@@ -270,7 +262,7 @@ class SystemCircuit:
         """Return the bit set of the state bits on which ``literal`` may depend."""
         supports = self._supports
         for number in range(len(supports), (literal >> 1) + 1):
-            a, b = self._circuit.gates[number]
+            a, b = self.circuit.gates[number]
             supports.append(supports[a >> 1] | supports[b >> 1])
         return supports[literal >> 1]
 
@@ -283,10 +275,10 @@ class SystemCircuit:
 
     def after(self, step: CircuitStep, literals: Sequence[Literal]) -> list[Literal]:
         """Return the values of ``literals`` after the step, as literals about the state before it."""
-        state = self._inputs.copy()
+        state = self.inputs.copy()
         for bit, value in zip(step.writes, step.cone.outputs[1:], strict=True):
             state[bit] = value
-        return self.at(cone_of(self._circuit, literals), state, self._circuit)
+        return self.at(cone_of(self.circuit, literals), state, self.circuit)
 
     @cached_property
     def steps(self) -> list[CircuitStep]:
@@ -299,10 +291,10 @@ class SystemCircuit:
             changes: dict[int, Literal] = {}
             for constant, term in encoded.updates.items():
                 for bit, literal in zip(self.bit_ranges[constant], self._blaster.bits(term), strict=True):
-                    if literal != self._inputs[bit]:
+                    if literal != self.inputs[bit]:
                         changes[bit] = literal
 
-            cone = cone_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
+            cone = cone_of(self.circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
             read_mask = sum(1 << (number - 1) for number in cone.inputs)  # gate 0 is the constant, not a state bit
             write_mask = sum(1 << bit for bit in changes)
             steps.append(CircuitStep(index, cone, writes=tuple(changes), write_mask=write_mask, read_mask=read_mask))

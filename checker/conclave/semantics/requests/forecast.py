@@ -37,13 +37,6 @@ SLOWDOWN = 1 / 3
 """Seconds that the explorer loses for each second in which another process shares its cores."""
 
 
-def speculation_credit(explorer: Progress, spent: float) -> float:
-    """Return the seconds of delay that speculation may still cause. If the states will not fit, it is the only hope."""
-    if not explorer.will_fit:
-        return math.inf
-    return _SPECULATION_SHARE * explorer.expected_seconds - spent
-
-
 @dataclass
 class Budget:
     """The account from which all speculation of one check is paid, through all its searches and rounds of sizes."""
@@ -68,7 +61,10 @@ class Budget:
 
     @property
     def credit(self) -> float:
-        return 0.0 if self.explorer is None else speculation_credit(self.explorer, self.spent)
+        """The seconds of delay that speculation may still cause. If the states will not fit, it is the only hope."""
+        if self.explorer is None:
+            return 0.0
+        return _SPECULATION_SHARE * self.explorer.expected_seconds - self.spent if self.explorer.will_fit else math.inf
 
 
 def rough_growth(progress: Progress) -> float:

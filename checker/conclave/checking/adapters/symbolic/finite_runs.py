@@ -4,7 +4,6 @@ A run may end, and stutter forever, in a state in which no fair step is enabled.
 such as "eventually always p".
 """
 
-from functools import cached_property
 from itertools import islice
 from random import Random
 
@@ -26,27 +25,18 @@ _RUN_STEPS = 500
 """With too few or too short runs the solver is asked, and a verdict may become unknown. The values are not tuned."""
 
 
-class FinalStateCheck:
-    """The state property "if a run may end here, it satisfies the formula".
+def final_state_predicate(system: TransitionSystem, formula: Formula, ends_at_horizon: bool = False) -> Predicate:
+    """Return the state property "if a run may end here, it satisfies the formula". Sufficient, but not necessary.
 
     ends_at_horizon: whether a run also ends if its only fair steps would cross the horizon.
     """
-
-    def __init__(self, system: TransitionSystem, formula: Formula, ends_at_horizon: bool = False) -> None:
-        self._ignored = HORIZONS if ends_at_horizon else ()
-        self._system = system
-        self._formula = to_nnf(formula)
-
-    @cached_property
-    def predicate(self) -> Predicate:
-        """True if no run may end in the state or the state implies the formula. Sufficient, but not necessary."""
-        formulas = StateFormulas(self._system)
-        rules = self._system.rules
-        steps = [step for step in self._system.instances if rules[step.rule] not in self._ignored]
-        fair_guards = [step.guard for step in steps if rules[step.rule].is_fair]
-        value = formulas.terms.or_(*fair_guards, formulas.value(final_condition(self._formula)))
-        checks = tuple(check for predicate in formulas.predicates.values() for check in predicate.checks)
-        return Predicate("ends well", value, checks, formulas.error)
+    formulas = StateFormulas(system)
+    ignored = HORIZONS if ends_at_horizon else ()
+    steps = [step for step in system.instances if system.rules[step.rule] not in ignored]
+    fair_guards = [step.guard for step in steps if system.rules[step.rule].is_fair]
+    value = formulas.terms.or_(*fair_guards, formulas.value(final_condition(to_nnf(formula))))
+    checks = tuple(check for predicate in formulas.predicates.values() for check in predicate.checks)
+    return Predicate("ends well", value, checks, formulas.error)
 
 
 def ends_without_faults(model: Model) -> bool:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.checking.adapters.symbolic.finite_runs import FinalStateCheck
+from conclave.checking.adapters.symbolic.finite_runs import final_state_predicate
 from conclave.engines.smt.effort import Effort
 from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
 from conclave.engines.smt.lemmas.counters import narrow_limit
@@ -51,7 +51,7 @@ class GrowingCounters:
 
     def decide_by_ends(self, formula: Formula, effort: Effort) -> SymbolicResult | None:
         """Like ``check``, for an LTL formula; see ``finite_runs.py``."""
-        ends_well = FinalStateCheck(self.engines.system, formula).predicate
+        ends_well = final_state_predicate(self.engines.system, formula)
         return self._carry_over(self.engines.decide_by_final_states(ends_well, effort), effort)
 
     def _carry_over(self, result: SymbolicResult, effort: Effort) -> SymbolicResult | None:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import Cause
-from conclave.checking.adapters.symbolic.finite_runs import FinalStateCheck, ends_without_faults
+from conclave.checking.adapters.symbolic.finite_runs import ends_without_faults, final_state_predicate
 from conclave.checking.adapters.symbolic.query import SymbolicQuery
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors
 from conclave.engines.liveness.graph.step_names import matches_step_name
@@ -75,8 +75,8 @@ class TemporalCheck:
 
     def _check_final_states(self, formula: Formula, ends_at_horizon: bool = False) -> SymbolicResult:
         engines = self._query.engines
-        check = FinalStateCheck(engines.system, formula, ends_at_horizon)
-        result = engines.decide_by_final_states(check.predicate, self._effort)
+        ends_well = final_state_predicate(engines.system, formula, ends_at_horizon)
+        result = engines.decide_by_final_states(ends_well, self._effort)
         if result.interrupted:
             self._interrupted = SymbolicResult(Outcome.UNKNOWN, "interrupted", cause=Cause.INTERRUPT)
         return result

@@ -102,7 +102,7 @@ class Obligations:
         yield "no bad state", z3.And(before, self._define("bad state", claim.bad))
 
         if proof.open_errors is not OpenErrors.ANY:
-            error = subject.error if proof.open_errors is OpenErrors.NONE else subject.grave_error
+            error = encoding.error if proof.open_errors is OpenErrors.NONE else subject.grave_error
             yield "no model error", z3.And(before, self._define("model error", error))
 
         if claim.finite is not None:

@@ -165,11 +165,6 @@ class ProofSystem:
         bad = z3.Or(z3.And(is_owed, z3.Or(self._may_end(), *strays)), encoding.translator.truth(formulas.error))
         return Claim(name, z3.Or(bad, self._is_uncovered), finite=frozenset(fair), fulfilled=z3.Not(is_owed))
 
-    @cached_property
-    def error(self) -> Term:
-        """The condition that some step has a model error."""
-        return self.encoding.error
-
     @property
     def has_open_capacity(self) -> bool:
         """Whether a size other than that of ``int`` is open. Any link or queue may be full just because of it."""
@@ -177,9 +172,9 @@ class ProofSystem:
 
     @cached_property
     def grave_error(self) -> Term:
-        """Like ``error``, apart from a full link or queue. The value of an open size must not decide anything."""
+        """A step has a model error other than a full link or queue. The value of an open size must decide nothing."""
         if self.has_open_capacity:
-            return self.error
+            return self.encoding.error
 
         terms = self.system.terms
         errors = []

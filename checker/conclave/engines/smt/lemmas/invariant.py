@@ -10,7 +10,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.shared_work import shared_map
 from conclave.engines.smt.bit_blasting import CircuitStep, SystemCircuit
 from conclave.engines.smt.circuit import Literal
-from conclave.engines.smt.lemmas.queries import MAX_CONFLICTS, conjuncts, step_solver
+from conclave.engines.smt.lemmas.queries import MAX_CONFLICTS, StepSolver, conjuncts
 from conclave.engines.smt.limits import Limits
 
 _SMALL_BITS = 20
@@ -53,7 +53,7 @@ def drop_lemmas(
 
 
 def _false_initially(system: SystemCircuit, lemmas: Mapping[str, Literal], limits: Limits) -> list[str]:
-    with step_solver(system, limits) as solver:
+    with closing(StepSolver(system, limits)) as solver:
         solver.assume([system.literal(system.encoding.initial)])
         solver.include([*lemmas.values()])
         return [name for name, holds in lemmas.items() if solver.is_possible(holds ^ 1)]
@@ -82,7 +82,7 @@ def _violated_by(
     violated: list[str] = []
     values = system.after(step, [part for _, part in changed])
     # With a solver for each step, the step's guard simplifies all clauses.
-    with step_solver(system, limits, max_conflicts) as solver:
+    with closing(StepSolver(system, limits, max_conflicts)) as solver:
         solver.include([*near, step.enabled, *values])
         solver.assume([*near, step.enabled])
         for (name, _), holds in zip(changed, values, strict=True):

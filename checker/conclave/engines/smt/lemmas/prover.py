@@ -1,6 +1,7 @@
 """Proves claims with a SAT solver. What is cheap to refute comes first, so that a proof that fails does so early."""
 
 from collections.abc import Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass
 from enum import Enum, auto
 from functools import cached_property
@@ -11,7 +12,7 @@ from conclave.engines.smt.certificate import step_names
 from conclave.engines.smt.circuit import FALSE, TRUE, Literal
 from conclave.engines.smt.lemmas.claims import Claim, ProofSystem
 from conclave.engines.smt.lemmas.invariant import Dropped, drop_lemmas
-from conclave.engines.smt.lemmas.queries import StepSolver, step_solver
+from conclave.engines.smt.lemmas.queries import StepSolver
 from conclave.engines.smt.lemmas.ranking import Ranking, find_ranking
 from conclave.engines.smt.lemmas.signals import guess_signals
 from conclave.engines.smt.limits import Limits
@@ -69,7 +70,7 @@ class LemmaProver:
         """Yield a result for each claim. A proof leaves at most the ``tolerated`` model errors open."""
         system = self._system
         lemmas = {name: system.literal(term) for name, term in self._subject.lemmas.items()}
-        with step_solver(system, self._limits) as solver:
+        with closing(StepSolver(system, self._limits)) as solver:
             solver.assume(system.types)
             solver.include([*lemmas.values()])
             assumed = dict(lemmas)
@@ -113,7 +114,7 @@ class LemmaProver:
     def _open_errors(self, solver: StepSolver, assumed: dict[str, Literal]) -> OpenErrors:
         if self._is_possible(solver, assumed, self._subject.grave_error):
             return OpenErrors.ANY
-        if self._is_possible(solver, assumed, self._subject.error):
+        if self._is_possible(solver, assumed, self._subject.encoding.error):
             return OpenErrors.FULL_LINK
         return OpenErrors.NONE
 

@@ -1,7 +1,6 @@
 """SAT queries about a state and the states one step later."""
 
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 
 from conclave.engines.smt import sat
 from conclave.engines.smt.bit_blasting import SystemCircuit
@@ -17,7 +16,7 @@ MAX_CONFLICTS = 300_000
 class StepSolver:
     """A solver for literals of the system's circuit."""
 
-    def __init__(self, system: SystemCircuit, limits: Limits, max_conflicts: int) -> None:
+    def __init__(self, system: SystemCircuit, limits: Limits, max_conflicts: int = MAX_CONFLICTS) -> None:
         self._system = system
         self._solver = sat.sat_solver(limits)
         self._solver.max_conflicts = max_conflicts
@@ -56,15 +55,6 @@ class StepSolver:
 
     def close(self) -> None:
         self._solver.close()
-
-
-@contextmanager
-def step_solver(system: SystemCircuit, limits: Limits, max_conflicts: int = MAX_CONFLICTS) -> Iterator[StepSolver]:
-    solver = StepSolver(system, limits, max_conflicts)
-    try:
-        yield solver
-    finally:
-        solver.close()
 
 
 def conjuncts(circuit: Circuit, literal: Literal) -> list[Literal]:

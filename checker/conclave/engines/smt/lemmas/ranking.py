@@ -8,14 +8,14 @@ The signals, in the order in which they settle, are a lexicographic ranking func
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from itertools import chain
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.engines.smt.bit_blasting import CircuitStep, SystemCircuit
 from conclave.engines.smt.circuit import Literal
-from conclave.engines.smt.lemmas.queries import StepSolver, step_solver
+from conclave.engines.smt.lemmas.queries import StepSolver
 from conclave.engines.smt.limits import Limits
 
 
@@ -40,7 +40,7 @@ def find_ranking(
         left = []
         for compiled in system.steps:
             if compiled.instance in steps:
-                solver = solvers.enter_context(step_solver(system, limits))
+                solver = solvers.enter_context(closing(StepSolver(system, limits)))
                 solver.assume([*system.types, *assumed])
                 left.append(_RankedStep(system, compiled, solver, signals))
 
