@@ -11,8 +11,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.verify_certificate import _goal, _rebuild_model, check_certificate
 from conclave.command.main import main
 from conclave.engines.smt.certificate import CertificateSubject, certificate
-from conclave.engines.smt.invariant_proof import prove_by_enumeration
-from conclave.engines.smt.limits import Limits
+from tests.engines.smt.listed_proofs import listed_proof
 from tests.random_cases import some
 
 COIN = Path(__file__).parents[2] / "examples" / "coin.py"
@@ -108,7 +107,7 @@ def test_how_a_step_is_compiled_makes_no_difference(
     file = tmp_path / "proof.smt2"
     origin = CertificateSubject(str(models[written]), (), "low")
     goal = _goal(origin, _rebuild_model(origin))
-    proof = prove_by_enumeration(goal, Limits())
+    proof = listed_proof(goal)
     file.write_text(certificate(goal, proof.invariant, origin))
     found = {name: check_certificate(file, str(path))[1] for name, path in models.items()}
     assert [name for name, one in found.items() if not one.accepted] == ["other runs"], found

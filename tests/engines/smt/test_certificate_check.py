@@ -13,12 +13,12 @@ from conclave.engines.smt.certificate import CertificateSubject, certificate, pa
 from conclave.engines.smt.certificate_check import verify
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.goal import SafetyGoal
-from conclave.engines.smt.invariant_proof import prove_by_enumeration
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import CertificateCheck
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
+from tests.engines.smt.listed_proofs import listed_proof
 from tests.engines.smt.mutants import PROPERTIES
 
 ORIGIN = CertificateSubject("chang-roberts", ("n=3",), "one leader")
@@ -36,7 +36,7 @@ def goal_of(origin: CertificateSubject) -> SafetyGoal:
 @pytest.fixture(scope="module")
 def text() -> str:
     goal = goal_of(ORIGIN)
-    found = prove_by_enumeration(goal, Limits())
+    found = listed_proof(goal)
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
     return certificate(goal, found.invariant, ORIGIN)
 

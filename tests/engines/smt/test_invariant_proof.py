@@ -8,11 +8,10 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.engines.smt import invariant_proof
 from conclave.engines.smt.certificate import first_unmet, full_invariant
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.goal import SafetyGoal
-from conclave.engines.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
+from conclave.engines.smt.invariant_proof import Mdd, build_mdd, encode_state_set
 from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
@@ -21,6 +20,7 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.transitions.batch import BatchEvaluator
 from tests.engines.smt.breadth_first import explore, verdict
+from tests.engines.smt.listed_proofs import listed_proof
 from tests.engines.smt.mutants import PROPERTIES, Forwarding
 from tests.engines.smt.sample_models import Elapsing, Standing, Token
 from tests.engines.smt.states import assignment
@@ -35,7 +35,7 @@ def goal_of(model: Model) -> SafetyGoal:
 
 def test_all_states_are_an_inductive_invariant() -> None:
     goal = goal_of(ChangRoberts(n=3))
-    found = prove_by_enumeration(goal, Limits())
+    found = listed_proof(goal)
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
     assert "the set of all 150 reachable states" in found.reason
     assert first_unmet(goal, full_invariant(goal, found.invariant), Limits()) is None
@@ -43,15 +43,14 @@ def test_all_states_are_an_inductive_invariant() -> None:
 
 def test_a_violation_is_found_by_a_shortest_run() -> None:
     goal = goal_of(Forwarding(n=3, identities=(3, 1, 2)))
-    found = prove_by_enumeration(goal, Limits())
+    found = listed_proof(goal)
     assert found is not None and found.outcome is Outcome.VIOLATED
     system = goal.encoding.system
     assert len(found.steps) == verdict(system, explore(system), goal.predicate, goal.scope)[1]
 
 
-def test_too_many_states_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(invariant_proof, "MAX_INVARIANT_STATES", 20)
-    assert prove_by_enumeration(goal_of(ChangRoberts(n=3)), Limits()) is None
+def test_too_many_states_prove_nothing() -> None:
+    assert listed_proof(goal_of(ChangRoberts(n=3)), states=20) is None
 
 
 ANYTHING = Property("anything", Scope.ALWAYS, lambda m: True)

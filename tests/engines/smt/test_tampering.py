@@ -19,18 +19,18 @@ from conclave.engines.smt.certificate import CertificateSubject, certificate, pa
 from conclave.engines.smt.certificate_check import verify
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.goal import SafetyGoal
-from conclave.engines.smt.invariant_proof import prove_by_enumeration
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.smtlib import NotSmtLib, commands, defined_name
 from conclave.language.properties import Scope
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.transitions.evaluate_expr import evaluate, successors
+from tests.engines.smt.listed_proofs import listed_proof
 from tests.engines.smt.sample_models import Token
 from tests.random_cases import cases
 
 SYSTEM = compile_model(Token())
 GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
-_PROOF = prove_by_enumeration(GOAL, Limits())
+_PROOF = listed_proof(GOAL)
 assert _PROOF is not None and _PROOF.invariant is not None
 TEXT = certificate(GOAL, _PROOF.invariant, CertificateSubject("token", (), "one leads"))
 TOKENS = list(re.finditer(r"\|[^|\n]*\||[()]|[^\s()|]+|\n", TEXT))

@@ -18,7 +18,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
 from conclave.engines.smt.certificate import verify_inductive
 from conclave.engines.smt.encoding import Encoding
-from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.engines.smt.enumeration import StateEnumerator
 from conclave.engines.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.numbers import Number, Term
@@ -26,25 +26,14 @@ from conclave.engines.smt.queue_slots import SlotQueue
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.transitions.batch import BatchEvaluator, Rows
 
-MAX_INVARIANT_STATES = 300_000
-
 
 def prove_by_enumeration(
-    goal: SafetyGoal,
-    limits: Limits,
-    levels: StateEnumerator | None = None,
-    states: int = MAX_INVARIANT_STATES,
-    depth: int = MAX_INVARIANT_STATES,
+    goal: SafetyGoal, limits: Limits, levels: StateEnumerator, states: int, depth: int
 ) -> SymbolicResult | None:
-    """Decide the goal by enumeration, resuming ``levels`` if given. May raise ``GaveUp``.
+    """Decide the goal by resuming the enumeration of ``levels``. May raise ``GaveUp``.
 
     Return None if there are more than ``states`` states, or any beyond ``depth``.
     """
-    if not can_enumerate(goal):
-        return None
-    if levels is None:
-        levels = StateEnumerator(goal, limits, MAX_INVARIANT_STATES)
-
     while not levels.is_complete:
         if levels.is_full or len(levels) > states or levels.safe_depth >= depth:
             return None

@@ -17,7 +17,7 @@ from conclave.engines.smt.bmc import BoundedSearch
 from conclave.engines.smt.effort import INDUCTION, Effort
 from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
 from conclave.engines.smt.goal import SafetyGoal, SymbolicResult
-from conclave.engines.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
+from conclave.engines.smt.invariant_proof import prove_by_enumeration
 from conclave.engines.smt.k_induction import KInduction
 from conclave.engines.smt.limits import NO_LIMIT, Limits
 from conclave.engines.smt.rounds import RoundUnrolling
@@ -36,6 +36,7 @@ FIRST_RLIMIT = 1_000_000
 FIRST_STATES = 20_000
 FIRST_LEVELS = 200
 """The initial limits of enumeration."""
+MAX_INVARIANT_STATES = 300_000
 
 FIRST_ROUNDS = 5
 GROWTH = 4
