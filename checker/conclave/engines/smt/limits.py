@@ -43,7 +43,7 @@ class Limits(Deadline):
     def check_memory(self) -> None:
         """Raise ``GaveUp`` if Z3 is already at the limit, since it may crash when memory runs out in a constructor."""
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
-            raise OutOfMemory(self.describe("memory"))
+            raise self.exception_for("memory")
 
     def solver(self, logic: str = "QF_FD") -> z3.Solver:
         """Create a solver for Booleans and bit-vectors, by default an incremental one."""
@@ -75,7 +75,7 @@ class Limits(Deadline):
     def exception_for(self, reason: str) -> GaveUp:
         """Translate Z3's reason for ``unknown`` to an exception."""
         if reason == CONFLICT_LIMIT_REASON:
-            return ConflictLimitReached(self.describe(reason))
+            return ConflictLimitReached(f"Z3 gave up: {reason}")
 
         # Z3 says "canceled" for a timeout and for a spent rlimit. Ctrl-C raises in the thread that waits for Z3.
         is_late = self.seconds is not None and self.elapsed >= self.seconds
@@ -85,14 +85,5 @@ class Limits(Deadline):
             self.is_reported = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
         if "memory" in reason:
-            return OutOfMemory(self.describe(reason))
-        return GaveUp(self.describe(reason))
-
-    def describe(self, reason: object) -> str:
-        """Translate Z3's reason for stopping to a message for the user."""
-        text = str(reason)
-        if "memory" in text:
-            return f"out of memory: Z3 needs more than {self.memory} MB"
-        if not text:
-            return "Z3 gave up: it does not say why"
-        return f"Z3 gave up: {text.splitlines()[0][:100]}"
+            return OutOfMemory(f"out of memory: Z3 needs more than {self.memory} MB")
+        return GaveUp(f"Z3 gave up: {reason.splitlines()[0][:100] if reason else 'it does not say why'}")

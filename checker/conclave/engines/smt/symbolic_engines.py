@@ -178,4 +178,5 @@ def _run_limited(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Sy
     except MemoryError:
         return SymbolicResult(Outcome.UNKNOWN, "out of memory", cause=Cause.MEMORY)
     except z3.Z3Exception as error:
-        return SymbolicResult(Outcome.UNKNOWN, limits.describe(error), cause=limits.exception_for(str(error)).cause)
+        problem = limits.exception_for(str(error))
+        return SymbolicResult(Outcome.UNKNOWN, str(problem), cause=problem.cause)
