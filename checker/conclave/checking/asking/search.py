@@ -56,15 +56,9 @@ class Check:
 def answer(ask: Ask, request: Request, engine: str) -> Run:
     """Return by the deadline. If the time ends, the last partial result saves the verdicts that are known by then."""
     partial_results: list[Run] = []
-
-    def keep(result: Run) -> None:
-        partial_results.append(result)
-        if request.on_partial_result is not None:
-            request.on_partial_result(result)
-
     try:
         with time_limit(request.deadline):
-            return ask(replace(request, on_partial_result=keep), engine)
+            return ask(request.keeping_partial_results(partial_results), engine)
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         stop = stop_with_remedy(problem.cause, problem)
     except MemoryError:

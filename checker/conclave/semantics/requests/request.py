@@ -150,13 +150,24 @@ class Request:
             return self
         return replace(self, on_partial_result=lambda result: report(revise(result)))
 
-    def report_activity(self, activity: str, is_promising: bool) -> None:
-        """Report the progress of an engine that counts no states."""
+    def keeping_partial_results(self, kept: list[Run]) -> Self:
+        def keep(result: Run) -> None:
+            kept.append(result)
+            if self.on_partial_result is not None:
+                self.on_partial_result(result)
+
+        return replace(self, on_partial_result=keep)
+
+    def report_progress(self, progress: Progress) -> None:
+        if self.on_progress is not None:
+            self.on_progress(progress)
+
+    def report_activity(self, activity: str, is_promising: bool, **figures: Any) -> None:
+        """Report the progress of an engine that counts no states. ``figures`` sets further fields of the report."""
         if self.on_progress is None:
             return
-
         nothing = Progress(self.title, limit=self.memory, seconds=self.deadline.elapsed)
-        self.on_progress(replace(nothing, activity=activity, is_promising=is_promising))
+        self.on_progress(replace(nothing, activity=activity, is_promising=is_promising, **figures))
 
     @property
     def title(self) -> str:

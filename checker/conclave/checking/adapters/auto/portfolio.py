@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
@@ -25,7 +25,7 @@ from conclave.checking.adapters.auto.answers import Answers
 from conclave.checking.adapters.auto.race import Entrant, Race, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.asking.log import new_entry, record
-from conclave.checking.asking.unknown import all_unknown, out_of_time
+from conclave.checking.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
 from conclave.checking.engine import engines
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
@@ -95,7 +95,7 @@ class Portfolio:
             if has_endless_states(result):
                 self._stop_policy.note_unbounded_model()
                 result = self._go_on_without_explorer(result, SearchState.UNBOUNDED)
-            elif any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._has_workers:
+            elif ran_out_of_memory(result) and self._has_workers:
                 result = self._go_on_without_explorer(result, SearchState.OUT_OF_MEMORY)
         finally:
             self._stop_workers()
@@ -113,20 +113,13 @@ class Portfolio:
     def _search(self, search: Callable[[Request], Run]) -> Run:
         request = self._request
         partial_results: list[Run] = []
-
-        def keep(result: Run) -> None:
-            partial_results.append(result)
-            if request.on_partial_result is not None:
-                request.on_partial_result(result)
-
-        callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": keep}
-        if request.on_verdict is not None:
-            callbacks["on_verdict"] = self._answers.report
+        on_verdict = None if request.on_verdict is None else self._answers.report
+        watched = replace(request, deadline=self._deadline, on_progress=self._on_progress, on_verdict=on_verdict)
         try:
             # With low thresholds the others come first: the explorer would finish a small model before they begin.
             self._race.explorer.seconds = threshold(0.0, low=16.0)
             self._await_turn()
-            result = search(replace(request, deadline=self._deadline, **callbacks))
+            result = search(watched.keeping_partial_results(partial_results))
         except (GaveUp, KeyboardInterrupt) as problem:
             is_cancelled = self._deadline.is_cancelled and isinstance(problem, OutOfTime)
             if request.deadline.remaining != 0 and not is_cancelled:
@@ -298,9 +291,8 @@ class Portfolio:
         self._answers.replay()
         if self._has_workers:
             self._answers.share_counterexamples(self._race)
-        if self._request.on_progress is not None:
-            violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
-            self._request.on_progress(replace(progress, violated=violated))
+        violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
+        self._request.report_progress(replace(progress, violated=violated))
 
     def _merged(self, searched: Run) -> Run:
         from conclave.checking.adapters.auto.account import with_growth_note, with_next_step

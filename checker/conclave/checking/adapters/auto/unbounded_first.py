@@ -54,8 +54,7 @@ class UnboundedFirst:
         return replace(self._unbounded, model=model, sizes=(), counted=self._unbounded)
 
     def _watch(self, progress: Progress) -> None:
-        if self._request.on_progress is not None:
-            self._request.on_progress(progress)
+        self._request.report_progress(progress)
         if progress.states > self._large and not progress.violated and not progress.has_all_states:
             self._try_copy()
 
@@ -94,8 +93,7 @@ class UnboundedFirst:
     def _watch_copy(self, progress: Progress) -> None:
         if progress.violated:
             self._unbounded_search.abandon("a violation needs the bounded model")
-        if self._request.on_progress is not None:
-            self._request.on_progress(progress)
+        self._request.report_progress(progress)
 
 
 def _stands_for_model(found: Run) -> bool:

@@ -39,7 +39,6 @@ from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD
@@ -193,17 +192,7 @@ class BddCheck:
         if request.on_progress and (phase != self._phase or seconds > self._reported_at + REPORT_SECONDS):
             self._phase = phase
             self._reported_at = seconds
-            memory = nodes * BYTES_PER_NODE
-            progress = Progress(
-                title=request.title,
-                memory=memory,
-                limit=request.memory,
-                seconds=seconds,
-                activity=phase,
-                left_out=self._left_out,
-                is_promising=is_promising,
-            )
-            request.on_progress(progress)
+            request.report_activity(phase, is_promising, memory=nodes * BYTES_PER_NODE, left_out=self._left_out)
 
     def _violation(self, refutation: Refuted) -> Verdict:
         trace = replay(self._model, refutation.initial, refutation.steps)

@@ -142,8 +142,7 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
     """Search without a reduction while there seem to be few states. Raise ``_Answered`` if that ends the check."""
 
     def watch(progress: Progress) -> None:
-        if request.on_progress is not None:
-            request.on_progress(progress)
+        request.report_progress(progress)
         if not progress.has_all_states and progress.states * rough_growth(progress) > _FEW_STATES:
             raise _ManyStates
 

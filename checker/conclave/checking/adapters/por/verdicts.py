@@ -172,13 +172,10 @@ class ReducedCheck:
         return self._explore()
 
     def _on_progress(self, progress: Progress) -> None:
-        if self._request.on_progress is None:
-            return
-
         activity = progress.activity
         if not activity and self._is_alone:
             activity = f"partial-order reduction, {plural(progress.transitions, 'transition')}"
-        self._request.on_progress(replace(progress, activity=activity))
+        self._request.report_progress(replace(progress, activity=activity))
 
     def _report(self, verdict: Verdict) -> Verdict:
         if self._request.on_verdict is not None and verdict.is_final and verdict.property not in self._reported:
