@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
@@ -58,10 +58,9 @@ def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequ
     """Return a result in which every property is unknown, unless the last of ``partial_results`` has a verdict."""
     model = request.model
     chosen = request.selection
-    props: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(p for p, _ in chosen.temporal)]
     builder = VerdictBuilder(engine, model)
     interrupted = stop.cause is Cause.INTERRUPT
-    verdicts = tuple(builder.unknown(prop, stop) for prop in props)
+    verdicts = tuple(builder.unknown(prop, stop) for prop in (NO_MODEL_ERROR, *chosen.properties))
 
     if partial_results:
         known = partial_results[-1]
@@ -87,16 +86,13 @@ def compilation_stop(request: Request, problem: GaveUp) -> Stop:
 
 def with_skipped_properties(request: Request, name: str, result: Run) -> Run:
     """Add an "unknown" verdict for each property that the engine skipped, so that it cannot pass unnoticed."""
-    covered = {verdict.property for verdict in result.verdicts} | result.left_out.keys()
-    if not request.selection.errors:
-        covered.add(NO_MODEL_ERROR.name)
-    requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
-    if {NO_MODEL_ERROR.name, *requested} <= covered:
+    skipped = request.selection.names - {verdict.property for verdict in result.verdicts} - result.left_out.keys()
+    if not skipped:
         return result
 
     reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
     unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
-    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))
+    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property in skipped)))
 
 
 def starvation_reason(verdict: Verdict) -> str:

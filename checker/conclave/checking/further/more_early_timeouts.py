@@ -85,10 +85,6 @@ def _has_few_states(result: Run) -> bool:
     return result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES
 
 
-def _is_temporal(request: Request, name: str) -> bool:
-    return any(prop.name == name for prop, _ in request.selection.temporal)
-
-
 def _is_about_states(request: Request, name: str) -> bool:
     return any(prop.name == name for prop in request.selection.states)
 
@@ -97,7 +93,7 @@ def _needs_search(request: Request, first: Run, verdict: Verdict) -> bool:
     """Return whether more early timeouts may overturn a verdict. A proof for every n is about any timing already."""
     if verdict.outcome is Outcome.UNKNOWN or has_run(verdict) or verdict.extent.method is Method.EVERY_N:
         return False
-    if _is_temporal(request, verdict.property):
+    if verdict.property in request.selection.temporal_names:
         return _has_few_states(first)
     return verdict.property == NO_MODEL_ERROR.name or _is_about_states(request, verdict.property)
 
@@ -152,7 +148,7 @@ class _Search:
             yield memory_note(self._request, "the search with more early timeouts")
 
     def _sample(self, question: TimingQuestion) -> Iterator[Evidence]:
-        self._open = [name for name in self._open if not _is_temporal(self._request, name)]
+        self._open = [name for name in self._open if name not in self._request.selection.temporal_names]
         undecided = [verdict.property for verdict in self._first.verdicts if _needs_sample(self._request, verdict)]
         if not self._open and not undecided:
             return

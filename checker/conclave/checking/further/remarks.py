@@ -60,9 +60,8 @@ def _timing_by_hand(check: Check) -> Iterator[Assumed]:
         return
     from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
 
-    temporal = {prop.name for prop, _ in check.request.selection.temporal}
     for proof in check.proofs:
-        if proof.property in temporal:
+        if proof.property in check.request.selection.temporal_names:
             yield Assumed(proof.property, [*assumed_expiries(model)])
         if any(one.kind is AssumptionKind.EARLY_TIMEOUTS for one in proof.assumptions):
             yield Assumed(proof.property, [*assumed_waiting(model)])

@@ -30,7 +30,7 @@ Walks test the horizon of a larger model. Nothing else tests ties, so their sear
 
 def second_opinion(check: Check) -> Iterator[Evidence]:
     model = check.request.model
-    temporal = {prop.name for prop, _ in check.request.selection.temporal}
+    temporal = check.request.selection.temporal_names
     proofs = [proof for proof in check.proofs if proof.property in temporal and proof.engine != EXPLORER]
     is_every_n = "n" in model.parameters and "n" not in check.result.parameters
     if not proofs or is_every_n or not Traits.of(model).has_editable_rules:

@@ -152,8 +152,11 @@ def _is_about_all_runs(verdict: Verdict) -> bool:
 
 def proofs_against_starvation(request: Request, result: Run) -> list[Verdict]:
     """Some engines show ``none_starves`` along with a temporal property. If a repair may end the loop, zones do."""
-    temporal = {prop.name for prop, _ in request.selection.temporal}
-    proofs = [verdict for verdict in result.verdicts if verdict.property in temporal and verdict.is_proof]
+    proofs = [
+        verdict
+        for verdict in result.verdicts
+        if verdict.property in request.selection.temporal_names and verdict.is_proof
+    ]
     if fairness_for_starvation(request.model):
         proofs = [proof for proof in proofs if proof.extent.unit == "zone"]
     return [proof for proof in proofs if proof.engine in (EXPLORER, POR, BDD) and not proof.is_met_initially]

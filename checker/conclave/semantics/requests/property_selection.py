@@ -49,12 +49,19 @@ class PropertySelection:
     left_out: Mapping[str, str]
 
     @property
+    def properties(self) -> list[Property | TemporalProperty]:
+        """The state properties, and then the temporal ones."""
+        return [*self.states, *(prop for prop, _ in self.temporal)]
+
+    @property
+    def temporal_names(self) -> frozenset[str]:
+        return frozenset(prop.name for prop, _ in self.temporal)
+
+    @property
     def names(self) -> frozenset[str]:
         """The names of all that is requested."""
-        names = [prop.name for prop in self.states] + [prop.name for prop, _ in self.temporal]
-        if self.errors:
-            names.append(NO_MODEL_ERROR.name)
-        return frozenset(names)
+        errors = [NO_MODEL_ERROR] if self.errors else []
+        return frozenset(prop.name for prop in (*errors, *self.properties))
 
 
 def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelection:

@@ -70,7 +70,6 @@ class Portfolio:
         )
         has_durations = timing_of(request.model).has_durations
         self._race = Race(request.selection.names, (), request.deadline.seconds, has_durations)
-        self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())
         started = time.thread_time()
         self._race.explorer.clock = lambda: time.thread_time() - started
@@ -134,7 +133,7 @@ class Portfolio:
     def _on_progress(self, progress: Progress) -> None:
         race = self._race
         if progress.has_all_states:  # the state properties are decided, and these reports have no forecast
-            race.undecided &= self._temporal
+            race.undecided &= self._request.selection.temporal_names
             self._progress = replace(self._progress, memory=progress.memory, will_fit=True)
         elif not progress.activity:
             race.undecided -= {*progress.violated, *progress.left_out}

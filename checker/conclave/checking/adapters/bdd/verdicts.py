@@ -79,7 +79,7 @@ class BddCheck:
 
         chosen = request.selection
         self._errors = [NO_MODEL_ERROR] if chosen.errors else []
-        props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
+        props = [*self._errors, *chosen.properties]
         self._properties = {prop.name: prop for prop in props}
         if certificate is not None and len(props) != 1:
             names = ", ".join(self._properties)

@@ -12,7 +12,6 @@ from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.engines.every_n.validation.errors import NotCovered, NotValidated
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_history
-from conclave.language.properties import Property, TemporalProperty
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -56,9 +55,7 @@ def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> 
     if (blamed := _with_false_lemma(request, verdict)) is not None:
         return blamed
 
-    selected: list[Property | TemporalProperty] = [prop for prop, _ in request.selection.temporal]
-    selected += request.selection.states
-    prop = next(prop for prop in selected if prop.name == verdict.property)
+    prop = next(prop for prop in request.selection.properties if prop.name == verdict.property)
     with suppress(GaveUp), interruptible(request.deadline), session():
         return replace(verdict, failed_proof=explain(request.model, prop, gap))
     return verdict

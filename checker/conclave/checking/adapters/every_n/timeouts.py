@@ -59,14 +59,13 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
         model = with_early_timeouts(model, FALLBACK_BUDGET)
     small = SmallInstances(replace(request, model=model))
     timed = small.counterexamples(refuted)
-    temporal = {prop.name for prop, _ in request.selection.temporal}
 
     def with_timing(verdict: Verdict) -> Verdict:
         if verdict.property in timed:
             return timed[verdict.property]
         if verdict.property in refuted:
             # A suite may skip what is unsupported, but never an invariant whose proof has failed.
-            cause = Cause.UNSUPPORTED if verdict.property in temporal else Cause.INCONCLUSIVE
+            cause = Cause.UNSUPPORTED if verdict.property in request.selection.temporal_names else Cause.INCONCLUSIVE
             unknown = verdict.as_unknown(Stop(cause, _why_unproved(verdict, small, model)), keeps_trace=False)
             return replace(unknown, position=verdict.position)  # where it is violated under any timing
         return verdict

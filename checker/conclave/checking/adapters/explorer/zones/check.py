@@ -410,7 +410,7 @@ class _ZoneCheck:
         request = self._request
         model = self._model
         chosen = request.selection
-        asked: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(p for p, _ in chosen.temporal)]
+        asked = [NO_MODEL_ERROR, *chosen.properties]
         verdicts = {prop.name: self._builder.unknown(prop, stop) for prop in asked if stop} | self._verdicts
         listed = (verdicts[prop.name] for prop in asked if prop.name not in self._left_out)
         rules = () if self._runs is None else tuple(_rule_statistics(self._runs.zones))
