@@ -451,14 +451,13 @@ class Statistics:
     representatives: int | None = None
     """Number of orbit representatives that were explored, under symmetry reduction."""
     initial: int = 1
+    """Number of initial states."""
     has_zones: bool = False
     """Whether ``states`` counts zones."""
 
     @property
     def unit(self) -> str:
         return "zone" if self.has_zones else "state"
-
-    """Number of initial states."""
 
 
 @dataclass(frozen=True)
