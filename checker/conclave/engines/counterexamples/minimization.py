@@ -3,12 +3,11 @@
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
 from conclave.engines.liveness.graph.labels import Labels
 from conclave.engines.liveness.graph.lasso import Path
-from conclave.engines.liveness.graph.shortest_paths import breadth_first
+from conclave.engines.liveness.graph.shortest_paths import paths_from
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.memory.state_graph import build_graph, evaluate, has_expanded
 from conclave.language.properties import Property
@@ -20,15 +19,10 @@ from conclave.semantics.traces.replay import ReplayError, replay
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
 
-_BEAM_WIDTH = 20_000
-"""Number of partial paths kept per level, preferring those with the fewest switches."""
-
-_INFINITY = np.iinfo(np.int32).max
 _SWITCH_COST = 1 << 20
 """The cost of a context switch, which outweighs any total penalty for late faults."""
-
-_Key = tuple[int, int | None]
-"""A state and the last actor: the key of the dynamic program."""
+_FAULT_COST = 1 << 40
+_INFINITY = 1 << 62
 
 
 def minimize_counterexamples(exploration: Exploration, result: Run) -> Run:
@@ -68,7 +62,6 @@ class _Minimizer:
         self._labels = Labels(exploration.system, graph.labels)
         self._faults, self._actors = self._labels.actors()
         self._graph = Graph.from_arrays(graph.offsets, graph.targets, self._labels.of_transitions, graph.initial)
-        self._masks: dict[int, NDArray[np.uint64]] = {}
 
     def minimize(self, k: int, verdict: Verdict) -> Verdict:
         """Return the verdict of the k-th property with its simplest shortest counterexample."""
@@ -95,11 +88,8 @@ class _Minimizer:
 
     def _violating(self, k: int, prop: Property) -> BoolArray:
         part, bit = divmod(k, PER_CHECK)
-        if part not in self._masks:
-            threads = self._exploration.request.threads
-            self._masks[part] = evaluate(self._search, self._exploration.native.check, threads, self._levels, part)
-
-        masks = self._masks[part]
+        threads = self._exploration.request.threads
+        masks = evaluate(self._search, self._exploration.native.check, threads, self._levels, part)
         violating = np.zeros(self._graph.offsets.size - 1, np.bool_)
         violating[: masks.size] = masks >> np.uint64(bit) & np.uint64(1)
         # A property applies only in the states whose outgoing labels all allow that.
@@ -111,80 +101,50 @@ class _Minimizer:
 def simplest_path(graph: Graph, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
     """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
 
-    Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
-    ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (any id of the acting party) by label.
+    Ties go to early faults, whose effects are easier to follow, and then to low labels, because state numbers depend on
+    the number of threads. ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (a number from -1 on) by label.
     """
-    depth = breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial).depth
+    depth = paths_from(graph, graph.initial).depth
     goal_depths = depth[is_goal & (depth >= 0)]
     if not goal_depths.size:
         return None
-    levels = [np.flatnonzero(depth == number) for number in range(int(goal_depths.min()) + 1)]
-    cost = _fewest_faults(graph, levels, depth, is_goal, is_fault)
-    return _fewest_switches(graph, levels, depth, cost, is_fault, actor)
+    length = int(goal_depths.min())
+    cost = _remaining_costs(graph, depth, is_goal & (depth == length), is_fault, actor)
+
+    starts = np.flatnonzero(depth == 0)
+    initial = state = int(starts[cost[starts].min(axis=1).argmin()])
+    steps: list[tuple[int, int]] = []
+    for number in range(length):
+        options = []
+        for label, target in graph.successors(state):
+            if depth[target] == number + 1:
+                is_switch = bool(steps) and actor[label] != actor[steps[-1][0]]
+                own_cost = (_FAULT_COST + number) * bool(is_fault[label]) + _SWITCH_COST * bool(is_switch)
+                options.append((own_cost + int(cost[target, actor[label]]), label, target))
+        _, label, state = min(options)
+        steps.append((label, state))
+    return Path(initial, tuple(steps))
 
 
-def _fewest_faults(
-    graph: Graph, levels: list[Int64Array], depth: Int32Array, is_goal: BoolArray, is_fault: BoolArray
-) -> Int32Array:
-    """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
-    cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
-    last = levels[-1]
-    cost[last[is_goal[last]]] = 0
+def _remaining_costs(
+    graph: Graph, depth: Int32Array, is_end: BoolArray, is_fault: BoolArray, actor: Int64Array
+) -> Int64Array:
+    """Return, by state and last actor, the lowest cost of a shortest path to an end. All ends have the same depth."""
+    cost = np.full((graph.states, int(actor.max(initial=-1)) + 2), _INFINITY, np.int64)
+    cost[is_end] = 0
 
     # Go backwards through the levels, relaxing all edges of a level at once.
-    for number in range(len(levels) - 2, -1, -1):
-        starts = graph.offsets[levels[number]]
-        counts = graph.offsets[levels[number] + 1] - starts
-        sources = np.repeat(levels[number], counts)
+    for number in reversed(range(int(depth[is_end][0]))):
+        level = np.flatnonzero(depth == number)
+        starts = graph.offsets[level]
+        counts = graph.offsets[level + 1] - starts
+        sources = np.repeat(level, counts)
         edges = np.arange(sources.size) + np.repeat(starts - (np.cumsum(counts) - counts), counts)
-        targets = graph.targets[edges].astype(np.int64)
+        targets = graph.targets[edges]
+        labels = graph.labels[edges]
 
-        is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
-        sources = sources[is_on_path]
-        edges = edges[is_on_path]
-        targets = targets[is_on_path]
-        np.minimum.at(cost, sources, cost[targets] + is_fault[graph.labels[edges]].astype(np.int32))
+        totals = cost[targets, actor[labels]] + (_FAULT_COST + number) * is_fault[labels]
+        is_on_path = (depth[targets] == number + 1) & (totals < _INFINITY)
+        np.minimum.at(cost, (sources[is_on_path], actor[labels[is_on_path]]), totals[is_on_path])
+        cost[level] = np.minimum(cost[level], cost[level].min(axis=1, keepdims=True) + _SWITCH_COST)
     return cost
-
-
-def _fewest_switches(
-    graph: Graph, levels: list[Int64Array], depth: Int32Array, cost: Int32Array, is_fault: BoolArray, actor: Int64Array
-) -> Path:
-    """Among the paths with the fewest faults, return one with the fewest switches.
-
-    Ties are broken by labels, because state numbers depend on the number of threads.
-    """
-    starts = levels[0]
-    min_faults = int(cost[starts].min())
-    # The first step always counts as a switch, which the initial penalty cancels.
-    layer: dict[_Key, int] = {(int(s), None): -_SWITCH_COST for s in starts if cost[s] == min_faults}
-    rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
-    parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
-
-    for number in range(len(levels) - 1):
-        scores: dict[_Key, tuple[int, int, int]] = {}
-        parents: dict[_Key, tuple[_Key, int]] = {}
-        for (state, last), penalty in layer.items():
-            for label, target in graph.successors(state):
-                if depth[target] != number + 1 or int(cost[target]) + int(is_fault[label]) != int(cost[state]):
-                    continue  # not on a shortest path with the fewest faults
-                current = int(actor[label])
-                total = penalty + _SWITCH_COST * (current != last) + number * bool(is_fault[label])
-                key: _Key = (target, current)
-                score = (total, rank[state, last], label)
-                if key not in scores or score < scores[key]:
-                    scores[key] = score
-                    parents[key] = ((state, last), label)
-
-        best = sorted(scores, key=lambda candidate: scores[candidate])[:_BEAM_WIDTH]
-        layer = {candidate: scores[candidate][0] for candidate in best}
-        rank = {candidate: k for k, candidate in enumerate(sorted(best, key=lambda candidate: scores[candidate][1:]))}
-        parents_by_level.append(parents)
-
-    cursor = min(layer, key=lambda candidate: (layer[candidate], rank[candidate]))
-    steps = []
-    for parents in reversed(parents_by_level):
-        parent, label = parents[cursor]
-        steps.append((label, cursor[0]))
-        cursor = parent
-    return Path(cursor[0], tuple(reversed(steps)))
