@@ -366,8 +366,12 @@ COUNTS = """
 """
 ENDLESS = {
     "timeout": Case(FLOODS, r"write (@timeout) in place of @rule", {"@rule": r"\1"}),
-    "bound on a link": Case(FLOODS, r"write (within\(.*? < 2\))", {"self.net.send": r"\1; self.net.send"}),
-    "bound on a queue": Case(COUNTS, r"begin turn with (within\(.*? < 3\))", {"self.turns.": r"\1; self.turns."}),
+    "bound on a link": Case(
+        FLOODS, r"write (within\(.*?)source, target(\) < 2\))", {"self.net.send": r"\g<1>1, 0\2; self.net.send"}
+    ),
+    "bound on a queue": Case(
+        COUNTS, r"begin turn with (within\(len\()\.{3}(\) < 3\))", {"self.turns.": r"\1self.turns\2; self.turns."}
+    ),
 }
 
 

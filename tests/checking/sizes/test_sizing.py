@@ -176,7 +176,8 @@ def test_a_number_that_grows_forever_in_a_sum_is_bounded_and_violations_are_repo
 
 def test_a_link_that_fills_forever_is_named_with_its_steps():
     reason = check(Heartbeat, engine="explorer").verdict("no model error").reason
-    assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "within(self.net.count(0, 1) < 2)"))
+    assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "each send of beat"))
+    assert "within(self.net.count(source, target) < 2)" in reason
 
 
 def test_the_remedy_is_about_the_link_that_grows():
@@ -194,7 +195,7 @@ def test_the_remedy_is_about_the_link_that_grows():
                 self.net.send(1, 0, True)
 
     reason = check(Answers, engine="explorer").verdict("no model error").reason
-    assert "within(self.net.count(1, 0) < 2)" in reason
+    assert "from 1 to 0" in reason and "each send of answer" in reason
 
 
 @pytest.mark.parametrize("most", [60, 700])

@@ -163,7 +163,7 @@ class Queue(Model):
 
 def test_growth_by_unordered_timeouts_proposes_durations():
     reason = explore(QUEUE, early_timeouts=0).verdicts[0].reason
-    assert "slow overtakes fast" in reason and "after=" in reason
+    assert "jobs grows" in reason and "give each @timeout its after=" in reason
 
 
 BOUNDED_LINK = """

@@ -1,11 +1,10 @@
-"""Explains unbounded growth: what grows, through which steps, and which line would bound it.
+"""Explains unbounded growth: what grows, through which steps, and how to bound it.
 
 If a search did not finish and no such steps are known, a sample of its states shows which variables are large.
 """
 
 from __future__ import annotations
 
-import ast
 import re
 from collections.abc import Collection, Iterable, Sequence
 from itertools import accumulate
@@ -21,7 +20,6 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.advisor import Advisor
@@ -58,13 +56,9 @@ def describe_growth(pump: Pump, model: Model) -> str:
             place = f"{field or 'a number'} in the messages of {holder}"
 
     taken = {step.rule for step in pump.loop}
-    expiring = [rule.name for rule in model.rules if rule.expiry is Expiry.ON_TIME and rule.name in taken]
-    if expiring and pump.overtaken:
-        remedy = (
-            f"Timeouts without a duration have no order, so {join_with_or(expiring)} overtakes "
-            f"{join_with_or(pump.overtaken)} again and again; if their durations rule that out, write "
-            f"@timeout(..., after=...). {remedy}"
-        )
+    expires = any(rule.expiry is Expiry.ON_TIME and rule.name in taken for rule in model.rules)
+    if expires and timing_of(model).waits_for_halts:
+        remedy = f"If real durations rule this loop out, give each @timeout its after=. {remedy}"
 
     prefix = f"after {_format_steps(pump.prefix)}, the loop " if pump.prefix else ""
     if len(pump.loop) > _MAX_LISTED_STEPS:
@@ -77,19 +71,7 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
     if rule.action is RuleAction.DUPLICATE or rule.function is None:
         return "Give duplicates= a number, or the network a capacity="
 
-    source = source_of(rule.function)
-    sends = [
-        node
-        for node in source.nodes
-        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
-    ]
-
-    send = f"each send of {rule.method}"
-    ends = "source, target"
-    if len(sends) == 1:
-        send = f"the send in {rule.method} (line {source.position(sends[0]).line})"
-        ends = ", ".join(map(ast.unparse, sends[0].args[:2]))
-    bound = f"write within(self.{network}.count({ends}) < 2) before {send}"
+    bound = f"write within(self.{network}.count(source, target) < 2) before each send of {rule.method}"
     # A guard that lets the sender wait would remove runs, and on a ring makes each node wait for the next.
     repeated = [other for other in model.rules if any(step.rule == other.name for step in pump.loop)]
     if isinstance(budget_of(model), AnyTiming) or any(other.expiry is Expiry.EARLY for other in repeated):
@@ -101,14 +83,9 @@ def _link_remedy(model: Model, network: str, pump: Pump) -> str:
         if rule.expiry is not None:
             return "Let a fair @receive take these messages, if only to ignore them; a bound on the link stops time"
     plain = [other for other in repeated if other.kind is RuleKind.RULE and other.expiry is None]
-    if timers := [other.name for other in plain if other.timing is Pace.LATE and not belongs_to_environment(other)]:
+    if timers := [one.name for one in plain if one.timing is not Pace.TICK and not belongs_to_environment(one)]:
         remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule, and give it after="
         return f"{remedy}. Or, to bound the model, {bound}"
-    if rule.timing is Pace.PROMPT:
-        return (
-            f"If {rule.method} is periodic, write @timeout(..., after=...), which bounds the delay of messages. "
-            f"Or {bound}; time stops at that bound, so messages that are later are not checked"
-        )
     return f"To bound the model, {bound}"
 
 
@@ -118,11 +95,7 @@ def _variable_remedy(model: Model, pump: Pump) -> str:
         if pump.slot in chosen_bounds(model) or all(slot.name != pump.slot for slot in number_slots(model)):
             return f"To bound the model, limit that number with within(...) in {pump.rule.method}"
         return "Only the explorer, in memory and without figures, checks a number that has no within(...)"
-    rule = pump.rule
-    names = [*(rule.message_names if rule.network else ()), *(parameter.name for parameter in rule.parameters)]
-    node = "i" if rule.actor is None else names[rule.actor]
-    collection = "x" if pump.path.startswith(ELEMENT_PREFIX) else "self." + re.sub(r"\[.*?]", f"[{node}]", pump.path)
-    return f"To bound the model, begin {rule.method} with within(len({collection}) < 3)"
+    return f"To bound the model, begin {pump.rule.method} with within(len(...) < 3) for that collection"
 
 
 def _has_slow_links(model: Model) -> bool:

@@ -72,7 +72,6 @@ class Pump:
     size: the size that is exhausted.
     path: the growing part of the state.
     rule: a rule in the loop that causes the growth, preferably not a delivery.
-    overtaken: the timeouts that run when the loop has ended, and that never expire in it.
     """
 
     prefix: tuple[Step, ...]
@@ -80,7 +79,6 @@ class Pump:
     size: Size
     path: str
     rule: Rule
-    overtaken: tuple[str, ...]
 
     @property
     def slot(self) -> str:
@@ -155,14 +153,7 @@ class _PumpSearch:
             size=part.size,
             path=part.path,
             rule=min(rules, key=lambda rule: bool(rule.network)),
-            overtaken=self._overtaken(states[-1], loop),
         )
-
-    def _overtaken(self, state: State, loop: Sequence[Step]) -> tuple[str, ...]:
-        timing = self._interpreter.timing
-        taken = {self._rules[step.rule].method for step in loop}
-        running = timing.running_timeouts(state) if timing else []
-        return tuple(dict.fromkeys(step.rule for step in running if step.rule not in taken))
 
     def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, _Part]:
         """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""
