@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
-from functools import partial
-from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time, exact
@@ -20,26 +18,21 @@ from conclave.semantics.traces.trace import Trace
 
 
 def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Suggestion]:
-    if timing_of(trace.model).has_durations and (suggestion := _suggestion({}, verdict)):
-        yield suggestion
-
-
-def _suggestion(changed: dict[str, Any], verdict: Verdict) -> Suggestion | None:
-    """Add a setting to the ``changed`` ones, with which the verdict was found."""
-    trace = verdict.trace
-    if trace is None or verdict.property == TIME_LIMIT or (race := lost_race(trace, verdict.property)) is None:
-        return None
+    if not timing_of(trace.model).has_durations or verdict.property == TIME_LIMIT:
+        return
+    race = lost_race(trace, verdict.property)
+    if race is None:
+        return
     found = dict(_settings(trace.model, race))
     has_stall = any(one.name == LATE_MESSAGE for one in race.late)
     if not found or (has_stall and not trace.model.parameters[LONGEST_STALL]):  # the default grows with any setting
-        return None
+        return
     # A little more patience costs the least, but much more would slow down every failover.
     factors = {name: value / trace.model.parameters[name] for name, value in found.items()}
     name = max(found, key=lambda name: (1 < factors[name] <= 2, factors[name] < 1))
-    settings = {**changed, name: found[name]}
-    label = " ".join(f"{key}={value}" for key, value in settings.items())
+    label = f"{name}={found[name]}"
     text = f"{label} just avoids this race; real clocks and delays need a further margin"
-    return Suggestion(text, Change(tuple(settings.items())), label, is_guess=True, retry=partial(_suggestion, settings))
+    yield Suggestion(text, Change(((name, found[name]),)), label, is_guess=True)
 
 
 def _settings(model: Model, race: Race) -> Iterator[tuple[str, Time]]:

@@ -42,9 +42,10 @@ class Trial:
     advice: str
 
     def serve(self, channel: Channel) -> None:
-        channel.send(self._tried(self.suggestion))
+        channel.send(self._tried())
 
-    def _tried(self, suggestion: Suggestion) -> str:
+    def _tried(self) -> str:
+        suggestion = self.suggestion
         assert suggestion.change is not None
         model = suggestion.change.bind(self._failing_model())
         verdicts = self._check(model)
@@ -52,11 +53,7 @@ class Trial:
             return ""
         if holding := [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]:
             return f"{suggestion.text}. Tried: {self._describe(suggestion, model, holding)}"
-        if not all(verdict.is_final for verdict in verdicts):
-            return self.advice
-
-        other = None if suggestion.retry is None else suggestion.retry(verdicts[0])
-        return "" if other is None else self._tried(other)
+        return "" if all(verdict.is_final for verdict in verdicts) else self.advice
 
     def _failing_model(self) -> Model:
         """A counterexample may have more early timeouts than the first search, or other nodes."""
