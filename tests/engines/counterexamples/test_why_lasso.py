@@ -8,7 +8,6 @@ from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.models.paxos import Paxos
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Verdict
 from tests.examples.runs import Resend
@@ -43,26 +42,6 @@ class Waiting(Election):
 
     def leader_of(self, i: int) -> int | None:
         return None
-
-
-class Turning(Election):
-    """A token goes round and round."""
-
-    holder = Map(Election.Node, Bool, initial=lambda m: [i == 0 for i in range(m.n)])
-    believed = Map(Election.Node, Optional(Election.Node))
-
-    @rule(i=Election.Node)
-    def hand_on(self, i: int) -> None:
-        when(self.holder[i])
-        self.holder[i] = False
-        self.holder[(i + 1) % self.n] = True
-        self.believed[i] = (i + 1) % self.n
-
-    def is_leader(self, i: int) -> bool:
-        return False
-
-    def leader_of(self, i: int) -> int | None:
-        return self.believed[i]
 
 
 class Renewing(Election):
@@ -107,11 +86,6 @@ def test_a_run_that_ends() -> None:
     assert found.why == "", "no node could lead if ask were enabled"
 
 
-def test_rules_of_a_loop_are_listed() -> None:
-    found = reason(Turning(n=2))
-    assert found.startswith("Steps ") and "(the loop contains only hand_on at nodes 0 and 1)" in found
-
-
 def test_loop_is_described_by_a_violating_state() -> None:
     """Node 1 leads for a while in each round: that moment refutes nothing."""
     found = verdict(Renewing(n=2, crashes=1), "recovery")
@@ -132,12 +106,6 @@ def test_faults_and_starved_steps() -> None:
         "node 1 is enabled at times but not continuously, so weak fairness does not force it), "
         "and at no moment 'got it' holds."
     )
-
-
-def test_ignored_message_shows_actual_counter_values() -> None:
-    """States keep distances between rounds only: told from them, round 1 would be round 0."""
-    found = reason(Paxos(n=2), "decision")
-    assert "(node 1 ignores the message PREPARE, round=1 from node 0 in step 3)" in found
 
 
 def test_only_optional_steps_are_enabled() -> None:

@@ -36,13 +36,11 @@ class Diagnosis:
     """The findings about one counterexample. Each text is a sentence, or empty.
 
     alternative: describes a longer run that does without some faults of a shortest one.
-    contrast: says with which lower budgets the property holds.
     timing: says how many early timeouts the violation needs.
     model: the model of the new run, if that is another binding.
     """
 
     alternative: str = ""
-    contrast: str = ""
     timing: str = ""
     model: Model | None = None
 
@@ -54,4 +52,4 @@ class Diagnosis:
             trace.model.parameters.get(rule.bound or "") or rule.function is None for rule in trace.model.rules
         )
         faultless = "No fault is needed." if may_fail and is_faultless(trace) else ""
-        return " ".join(filter(None, [faultless, verdict.why or self.contrast, self.alternative, self.timing]))
+        return " ".join(filter(None, [faultless, verdict.why, self.alternative, self.timing]))

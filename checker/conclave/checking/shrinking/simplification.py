@@ -163,7 +163,7 @@ class _Presentation:
         check_deadlines()
 
         from conclave.engines.counterexamples.counterfactual import MAX_SECONDS, Counterfactual
-        from conclave.engines.counterexamples.why_violated import UNCONFIRMED, explain_violation
+        from conclave.engines.counterexamples.why_violated import explain_violation
 
         # No trial applies to a loop that needs a proof of its own, or that fails with any random outcomes.
         is_proved = verdict.beyond and verdict.trace.loop_start is not None
@@ -176,8 +176,7 @@ class _Presentation:
                 return replace(verdict, why=f"{own} {timers}".strip())
 
         explanation, trace = explain_violation(trials)
-        contrast = diagnosis.contrast if explanation.startswith(UNCONFIRMED) else ""
-        sentences = (explanation, contrast, timers) if trace.loop_start is None else (timers, explanation, contrast)
+        sentences = (explanation, timers) if trace.loop_start is None else (timers, explanation)
         return replace(verdict, why=" ".join(filter(None, sentences)), trace=trace)
 
     def _with_diagnosis(self, verdict: Verdict) -> Verdict:

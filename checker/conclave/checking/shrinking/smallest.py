@@ -18,7 +18,6 @@ from conclave.checking.lifted.stepper import OutOfWork, Stepper, Work
 from conclave.checking.saved.judging import NoViolation, judge
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
-from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.diagnosis import Diagnosis, is_faultless, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.checking.shrinking.timing_hints import describe_timing_faults
@@ -45,16 +44,16 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
         return verdict, Diagnosis()
 
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
-    best, contrast = _with_fewest_faults(best, search)
-    shown, diagnosis = _compare(verdict, best, contrast)
+    best = _with_fewest_faults(best, search)
+    shown, diagnosis = _compare(verdict, best)
     return shown, replace(diagnosis, timing=describe_timing_faults(best, search))
 
 
-def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, Diagnosis]:
+def _compare(verdict: Verdict, best: Verdict) -> tuple[Verdict, Diagnosis]:
     """Return the counterexample to show, and what the one with the fewest faults says about it."""
     if not keeps_its_length(verdict):
         model = _trace_of(best).model
-        diagnosis = Diagnosis(contrast=contrast, model=None if model is _trace_of(verdict).model else model)
+        diagnosis = Diagnosis(model=None if model is _trace_of(verdict).model else model)
         return replace(verdict, trace=best.trace, reason=best.reason, position=best.position), diagnosis
 
     shortest = _trace_of(verdict)
@@ -68,31 +67,24 @@ def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, D
     return verdict, Diagnosis(f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
 
 
-def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, str]:
-    """Return the best counterexample, and a remark if the property holds with fewer faults."""
+def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> Verdict:
+    """Search the variants with lower budgets, and return the best counterexample."""
     trace = _trace_of(verdict)
-    holding: list[tuple[Change, Verdict]] = []
+    holding = 0
     lowered = lower_counts(trace)
     for counts in (*lowered, Counter[str]()):  # The search without faults may fit if the others do not.
-        if len(holding) == len(lowered):
+        if holding == len(lowered):
             break
         variant = limited_to(counts, trace, verdict.property)
         found = search.verdict(variant, verdict.property, is_smallest=not counts.total())
         if found is None:
             continue
         if found.outcome is Outcome.HOLDS and counts in lowered:
-            holding.append((variant, found))
+            holding += 1
         elif (better := _transferred(found, verdict)) is not None:
             return _with_fewest_faults(better if keeps_its_length(better) else _after_deletions(better), search)
 
-    if len(holding) < len(lowered) and keeps_its_length(verdict):
-        return _after_deletions(verdict), ""
-
-    # Nothing has tested these verdicts beyond a horizon, or by live runs.
-    certain = [variant.describe_faults() for variant, found in holding if not found.limits]
-    if not certain or not Traits.of(trace.model).has_compiled_steps:
-        return verdict, ""
-    return verdict, f"The property holds {', and '.join(certain)}."
+    return _after_deletions(verdict) if holding < len(lowered) and keeps_its_length(verdict) else verdict
 
 
 def _transferred(found: Verdict, original: Verdict) -> Verdict | None:

@@ -4,7 +4,6 @@ from conclave.base.numerals import plural
 from conclave.checking.shrinking.changes import Change
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variant_search import VariantSearch
-from conclave.checking.timing.unordered import describe_earliness
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
@@ -21,7 +20,9 @@ def describe_timing_faults(verdict: Verdict, search: VariantSearch) -> str:
     early = _describe_need(trace, verdict.property, search, EARLY_TIMEOUTS)
     if timing_of(trace.model).has_durations:
         return f"{_describe_need(trace, verdict.property, search, SLOW_LINKS)} {early}".strip()
-    return f"{early} {describe_earliness(trace)}".strip() if early else ""
+    if early and trace.model.parameters.get("pauses"):
+        return f"{early} But after a pause, a node's timeout can be overdue however long it is; after= checks that."
+    return early
 
 
 def _describe_need(trace: Trace, name: str, search: VariantSearch, budget: str) -> str:

@@ -1,6 +1,7 @@
 """Says what the timers of a model with durations contribute to a counterexample.
 
-A timer may just beat a message, or several may expire in lockstep. Each such sentence is tested with the interpreter.
+A timer may just beat a message, or lack a restart. Each such sentence is tested with the interpreter. For advice,
+``TimedRun`` also finds the timers that expire in lockstep, and the loops that need unlucky durations.
 """
 
 from collections.abc import Iterator
@@ -11,7 +12,7 @@ from random import Random
 from conclave.base.errors import ModelFault
 from conclave.checking.timing.lost_races import lost_race
 from conclave.checking.timing.outage_sums import describe_outage
-from conclave.checking.timing.sums import Chains, format_sum, set_back
+from conclave.checking.timing.sums import set_back
 from conclave.engines.counterexamples.counterfactual import Counterfactual
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
@@ -38,17 +39,11 @@ def describe_race(trials: Counterfactual, name: str, needs_late_steps: bool) -> 
     with suppress(ModelFault, ReplayError):  # a view that fails, or a test out of time, only costs the sentence
         if name == TIME_LIMIT:
             return describe_outage(trace)
-        sentences = TimedRun(trace).sentences(name, trials)
-        sentence = lost_race(trace, name, trials) if needs_late_steps else next(sentences, None)
-        return str(sentence or _describe_time_since_fault(trace))
+        if race := lost_race(trace, name, trials):
+            return str(race)
+        if not needs_late_steps:
+            return TimedRun(trace).describe_desertion(trials)
     return ""
-
-
-def _describe_time_since_fault(trace: Trace) -> str:
-    fault = next((step.number for step in reversed(trace.steps) if step.is_fault_of_environment), None)
-    waits = [] if fault is None or trace.loop_start is not None else Chains(trace).to(len(trace), fault)
-    is_sum = sum(one.length > 0 for one in waits) > 1
-    return f"Counted from step {fault}, the violation comes after {format_sum(waits)}." if is_sum else ""
 
 
 class TimedRun:
@@ -67,17 +62,17 @@ class TimedRun:
         timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
         self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
 
-    def sentences(self, name: str, trials: Counterfactual) -> Iterator[str]:
-        together = "at most one latency apart" if self._clock.latency else "in the same instant"
-        for first, second in self._ties():
-            if not trials.is_eagerly_stuck:  # there, each expiry is heard of before the next
-                yield f"In every round, {first.step} and {second.step} expire {together}."
-        if race := lost_race(self._trace, name, trials):
-            yield str(race)
+    def describe_desertion(self, trials: Counterfactual) -> str:
+        """Name an expiry without which the violation does not occur, and that a live leader has not prevented."""
         for step, timer, followed in self.desertions():
             if trials.is_prevented_from(set_back(self._interpreter, step.before, timer), step.number):
-                leader = node_name(self._model, followed)
-                yield f"{self._describe_expiry(step, timer)}: {leader} leads, but has not restarted it in that time."
+                name = Step(timer.timeout.rule.name, timer.arguments)
+                waited = self._moment(step.before).waited(timer) * self._clock.resolution
+                return (
+                    f"In step {step.number}, {name} expires after {waited}: {node_name(self._model, followed)} leads, "
+                    "but has not restarted it in that time."
+                )
+        return ""
 
     def _leaders(self, state: State) -> list[Plain]:
         if not isinstance(self._model, Election):
@@ -85,13 +80,6 @@ class TimedRun:
         return list(
             self._interpreter.evaluate(lambda m: [i for i in m.Node if m.is_alive(i) and m.is_leader(i)], state)
         )
-
-    def _is_leaderless_loop(self) -> bool:
-        return bool(self._loop) and not any(self._leaders(step.before) for step in self._loop)
-
-    def _describe_expiry(self, step: TraceStep, timer: RuleTimer) -> str:
-        waited = self._moment(step.before).waited(timer) * self._clock.resolution
-        return f"In step {step.number}, {_name(timer)} expires after {waited}"
 
     def desertions(self) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
         """Yield the expiries by which a node gives up a live leader, each with that leader."""
@@ -110,7 +98,7 @@ class TimedRun:
 
     def _ties(self) -> Iterator[tuple[TraceStep, TraceStep]]:
         """Yield the expiries of two processes in a loop without a leader, of which neither need know of the other."""
-        if not self._is_leaderless_loop():
+        if not self._loop or any(self._leaders(step.before) for step in self._loop):
             return
         period = self._times[-1] - self._times[self._loop[0].number - 1]
         for first, second in combinations((step for step, _ in self._expiries if step.sent), 2):
@@ -167,7 +155,3 @@ class TimedRun:
                 wider = longest if longest - shortest > latency else shortest + max(shortest, latency + 1)
                 ranges[step.rule.method] = (shortest * self._clock.resolution, wider * self._clock.resolution)
         return ranges
-
-
-def _name(timer: RuleTimer) -> str:
-    return str(Step(timer.timeout.rule.name, timer.arguments))

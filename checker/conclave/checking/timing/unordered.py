@@ -8,7 +8,6 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Step
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import budget_names
@@ -53,16 +52,3 @@ def _running(interpreter: Interpreter, timeouts: list[Rule], step: TraceStep) ->
     if interpreter.timing is not None:
         return interpreter.timing.running_timeouts(step.before)
     return [other for other in interpreter.steps(step.before, timeouts) if interpreter.is_enabled(step.before, other)]
-
-
-def describe_earliness(trace: Trace) -> str:
-    """Say why an early timeout of a run may need no fault with real timers; empty if nothing suggests that."""
-    for step in trace if timing_of(trace.model).waits_for_halts else ():
-        if step.rule.expiry is not Expiry.EARLY:
-            continue
-        name = step.rule.method
-        if is_heartbeat(trace.model, step):
-            return f"But if {name} is periodic, it can be due at any moment without a fault; give it after=."
-        if trace.model.parameters.get("pauses") and step.actor in trace.nodes:
-            return f"But after a pause, {name} can be overdue however long it is; after= checks that."
-    return ""

@@ -31,7 +31,7 @@ class ObstacleWording:
         if not obstacle.taken:
             return f"{obstacle.step} stays disabled, because {self._condition()}"
 
-        step, *again = obstacle.taken
+        step = obstacle.taken[0]
         action = "expires" if step.rule.expiry else "is taken"
         event = f"in step {step.number}, {_name(step)} {f'takes {self._receipt(step)}' if step.received else action}"
         if obstacle.kind is Kind.DISTURBANCE:
@@ -39,9 +39,7 @@ class ObstacleWording:
         if self._site.kind is SiteKind.WRITE:
             return f"{event}{self._difference(step)}; the violation needs that write ({self._line(self._site)})"
         if obstacle.kind is Kind.IDLE_STEP:
-            numbers = [str(other.number) for other in again[:2]]
-            event += " without effect" + (f" (as in step {join_with_and(numbers)})" if again else "")
-            return f"{event}, because {self._condition()}"
+            return f"{event} without effect, because {self._condition()}"
         return f"{event}{self._difference(step)}, because {self._condition()}"
 
     def _difference(self, step: TraceStep) -> str:

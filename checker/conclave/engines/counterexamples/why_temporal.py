@@ -117,15 +117,10 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace, steps:
     loop = trace.steps[trace.loop_start :]
     subject = steps.repetition(loop[0].number, loop[-1].number)
 
-    # Random choices and Zeno behavior are left to the blame analysis.
-    is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
     starved = _describe_starved_steps(denormalized, loop, observer)
     faults = " and ".join(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
     repeated = f"each time with the fault {faults}" if faults else ""
-    remarks = [text for text in (repeated, starved, describe_ignored_message(denormalized, steps)) if text]
-    if not remarks and not is_explained and steps.names_rules:
-        remarks = [f"the loop contains only {_describe_rules(trace, loop)}"]
-
+    remarks = [text for text in (repeated, starved) if text]
     if not remarks:
         return f"{subject} forever"
     return f"{subject} forever ({'; '.join(remarks)})"
@@ -139,17 +134,6 @@ def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     if not runs(trace.model):
         return ""
     return "no time passes, because an urgent step (prompt=True) is always enabled"
-
-
-def _describe_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
-    parts = []
-    for rule in dict.fromkeys(step.rule.name for step in loop):
-        actors = dict.fromkeys(step.actor for step in loop if step.rule.name == rule)
-        if None in actors:
-            parts.append(rule)
-        else:
-            parts.append(f"{rule} at {describe_parties(trace, list(actors))}")
-    return _abbreviated_list(parts)
 
 
 def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
@@ -181,16 +165,6 @@ def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
         short_names = [short_node_name(trace.model, party) for party in ordered]
         names = [f"nodes {short_names[0]}", *short_names[1:]]
     return join_with_and(names)
-
-
-def describe_ignored_message(trace: Trace, steps: StepWording) -> str:
-    for step in trace.steps[trace.loop_start :]:
-        if step.received is not None and not (step.changes or step.sent or step.is_fault_of_environment):
-            content = format_content(trace.model, step.received)
-            target = node_name(trace.model, step.received.target)
-            source = node_name(trace.model, step.received.source)
-            return f"{target} ignores the message {content} from {source} {steps.during(step.number)}"
-    return ""
 
 
 def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], observer: Observer) -> str:
