@@ -137,7 +137,7 @@ def test_methods_combine_to_formulas() -> None:
         (lambda m: always(m.is_lit and m.is_lit), "the formula is lit has no truth value by itself: write &"),
         (lambda m: always(not m.is_lit), "the formula is lit has no truth value by itself: write &"),
         (lambda m: always(m.is_lit != 1), "is_lit is compared, and not what it returns"),
-        (lambda m: always(m.is_as), r"is_as\(self, lit\) needs a value .* atom\(self.is_as, arguments="),
+        (lambda m: always(m.is_as), r"is_as\(self, lit\) needs a value .* atom\(\.\.\., arguments="),
     ],
 )
 def test_a_formula_used_as_a_boolean_is_a_mistake(claim: Callable[[Any], Formula], words: str) -> None:

@@ -166,7 +166,6 @@ def test_votes_may_be_split_forever(draft, terms, order, fair):
     model = draft(VOTE, term=terms[0], bound=terms[1], order=order, fair=fair)
     run = run_engine(Request(model, properties=["termination"]))
     assert run.verdict("termination").outcome is VIOLATED
-    assert any("some run escapes" in note for note in run.notes)
 
 
 ENDINGS = [

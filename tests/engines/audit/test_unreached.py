@@ -84,7 +84,11 @@ def test_dead_lines_are_named_with_those_that_parameters_switch_off(tmp_path):
     assert named == dead
     assert "lines that no reachable step ran, and so not checked: draft.py:23, 25, 27, 34, 36, 38-41, 45" in run.remarks
     as_json = json.loads(json.dumps(run_as_dict(run)))["unreached"]
-    assert [(lines["first"], lines["last"]) for lines in as_json] == [*((k, k) for k in (23, 25, 27, 34, 36)), (38, 41), (45, 45)]
+    assert [(lines["first"], lines["last"]) for lines in as_json] == [
+        *((k, k) for k in (23, 25, 27, 34, 36)),
+        (38, 41),
+        (45, 45),
+    ]
     assert run_report(run).count('class="code-line unreached"') == len(dead)
 
 

@@ -24,8 +24,6 @@ from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
 from conclave.semantics.traces.trace_text import describe_round, join_with_and
 
-ESCAPE_NOTE = "some run escapes from the loop of {}, but nothing in the model forces that"
-
 
 class Findings:
     """Revises one verdict about ``model``. It stands if a run turns out to be none of the algorithm."""

@@ -22,7 +22,7 @@ from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
-from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
+from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.sample import RANDOM_RUNS, Sample, WalkReport, walks_key
 from conclave.checking.beyond.unbounded_search import Unbounded
@@ -115,7 +115,6 @@ def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: B
         # A run that may be spurious can explain an unknown, but takes no proof away.
         carries = Carries.RUNS | Carries.DOUBTS if verdict.outcome is Outcome.UNKNOWN else Carries.RUNS
         yield Answer(search.revise(verdict), carries)
-    yield from search.notes
 
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
@@ -232,7 +231,6 @@ class _Search:
         self._approach: Walk | None = None
         """The first walk that got to a bound; until then, the longest one."""
         self._has_arrived = bool(model.counting)  # A spread is always near.
-        self.notes: tuple[str, ...] = ()
 
         selection = select_properties(stepper.model, list(sample.names))
         states = _state_properties(stepper.model, sample)
@@ -423,9 +421,4 @@ class _Search:
             return verdict
         liveness.delete_steps()
         work.steps = _REPORT_WORK
-        revised = findings.of_loop(liveness.found)
-        work.steps = _REPORT_WORK
-        has_loop = revised.beyond and revised.trace and revised.trace.loop_start not in (None, len(revised.trace))
-        if has_loop and not self.notes and liveness.can_escape(liveness.found):
-            self.notes = (ESCAPE_NOTE.format(verdict.property),)
-        return revised
+        return findings.of_loop(liveness.found)

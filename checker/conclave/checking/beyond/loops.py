@@ -11,7 +11,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from random import Random
 
-from conclave.base.errors import ModelFault
 from conclave.checking.beyond.wider_bounds import IsSpurious
 from conclave.checking.lifted.deletion import Candidate, Shrinker
 from conclave.checking.lifted.induction import Repetition, is_fair, prove_repetition
@@ -39,10 +38,6 @@ _REPLAY_WORK = 20
 """What each step of a spurious loop costs. If it were free, a model with many such loops would replay hundreds."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
 """The random steps before a schedule. Without them, only loops near an initial state are found."""
-
-# These decide no verdict. With less, a loop lacks the note that runs can leave it.
-_ESCAPE_WALKS = 30
-_ESCAPE_STEPS = 50
 
 
 @dataclass(frozen=True)
@@ -126,20 +121,6 @@ class LoopSearch:
 
     def _would_improve(self, walk: Walk) -> bool:
         return self.found is None or not self.is_done or walk.cost < self.found.walk.cost
-
-    def can_escape(self, loop: Loop) -> bool:
-        """Return whether some run without faults leads from the loop to a goal that the loop misses."""
-        stepper = self._stepper
-        inside = loop.walk.vertices[loop.start :]
-        goals = [goal for obligation in self._obligations for goal in _about_states(obligation.goals)]
-        with suppress(OutOfWork, ModelFault):
-            missed = [goal for goal in goals if not any(stepper.holds(goal, vertex) for vertex in inside)]
-            for _ in range(_ESCAPE_WALKS):
-                walk = Walk([self._random.choice(inside)])
-                Scheduler(stepper, self._random).wander(walk, _ESCAPE_STEPS, has_faults=False)
-                if any(stepper.holds(goal, vertex) for vertex in walk.vertices for goal in missed):
-                    return True
-        return False
 
     def examine(self, walk: Walk, start: int) -> bool:
         """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""

@@ -35,10 +35,10 @@ class Scheduler:
         self._is_late = False
         """Whether the present schedule lets time pass up to a deadline, so that a longer timeout can win a race."""
 
-    def wander(self, walk: Walk, steps: int, has_faults: bool = True) -> None:
+    def wander(self, walk: Walk, steps: int) -> None:
         """Add at most ``steps`` random steps."""
         random = self._random
-        actions = [a for a in self._stepper.actions if has_faults or a.rule.kind is not RuleKind.FAULT]
+        actions = self._stepper.actions
         drawn: dict[object, float] = {}
         weights = {}
         network_speed = random.choice(_NETWORK_SPEEDS)

@@ -1,7 +1,7 @@
 """Says what the timers of a model with durations contribute to a counterexample.
 
-A timer may just beat a message, or lack a restart. Each such sentence is tested with the interpreter. For advice,
-``TimedRun`` also finds the timers that expire in lockstep, and the loops that need unlucky durations.
+A timer may just beat a message or lack a restart, or several may expire in lockstep. Each such sentence is tested with
+the interpreter. For advice, ``TimedRun`` also finds the loops that need unlucky durations.
 """
 
 from collections.abc import Iterator
@@ -39,10 +39,10 @@ def describe_race(trials: Counterfactual, name: str, needs_late_steps: bool) -> 
     with suppress(ModelFault, ReplayError):  # a view that fails, or a test out of time, only costs the sentence
         if name == TIME_LIMIT:
             return describe_outage(trace)
-        if race := lost_race(trace, name, trials):
-            return str(race)
-        if not needs_late_steps:
-            return TimedRun(trace).describe_desertion(trials)
+        if needs_late_steps:
+            return str(lost_race(trace, name, trials) or "")
+        run = TimedRun(trace)
+        return str(run.describe_tie(trials) or lost_race(trace, name, trials) or run.describe_desertion(trials))
     return ""
 
 
@@ -61,6 +61,13 @@ class TimedRun:
         steps = (step for step in self._loop or trace.steps[::-1] if step.rule.expiry not in (None, Expiry.EARLY))
         timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
         self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
+
+    def describe_tie(self, trials: Counterfactual) -> str:
+        together = "at most one latency apart" if self._clock.latency else "in the same instant"
+        for first, second in self._ties():
+            if not trials.is_eagerly_stuck:  # there, each expiry is heard of before the next
+                return f"In every round, {first.step} and {second.step} expire {together}."
+        return ""
 
     def describe_desertion(self, trials: Counterfactual) -> str:
         """Name an expiry without which the violation does not occur, and that a live leader has not prevented."""

@@ -30,8 +30,6 @@ def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | No
 
 
 def _own_bodies(cls: type) -> Iterator[core.Block]:
-    if cls.__module__.startswith("conclave."):  # the user cannot edit a shipped model
-        return
     for function in dict.fromkeys(functions_of([cls])):
         with suppress(ModelMistake):  # it has no source, so no rule calls it
             yield lower(function).body

@@ -23,6 +23,7 @@ from conclave.language.data.types import Plain
 from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.language.rules import Pace
+from conclave.language.timeouts.expansion import slow_link
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.trace import Trace, TraceStep
 
@@ -128,7 +129,7 @@ class _Explainer:
         elif step.rule.expiry is Expiry.EARLY:
             trigger = f", when {step.rule.method} expires early"
         elif step.received is not None and step.actor is not None:
-            trigger = f", after {self.faults.describe_receipt(step.received)}"
+            trigger = f", after {self.faults.describe_receipt(step.received)}{self._origin(step)}"
         elif step.rule.expiry is not None:
             trigger = f", when {step.rule.method} expires"
         elif step.rule.timing is Pace.TICK:
@@ -141,6 +142,17 @@ class _Explainer:
         if change:
             return f"{change} from step {step.number} on{trigger}"
         return f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}{trigger}"
+
+    def _origin(self, receipt: TraceStep) -> str:
+        """Say when a message was sent, if a timeout has sent it, or its receiver has had a timeout or fault since."""
+        sent = self.causes.sending_step(receipt)
+        if sent and self.trace[sent - 1].rule.expiry:
+            return f" (sent in step {sent}, when {self.trace[sent - 1].rule.method} expires)"
+        for step in self.trace[sent : receipt.number - 1] if sent else ():
+            is_own = step.actor == receipt.actor and step.rule.function is not slow_link
+            if is_own and (step.is_fault_of_environment or step.rule.expiry):
+                return f" (sent in step {sent}, before {step.step})"
+        return ""
 
     def _stale_read(self, event: TraceStep) -> str:
         """Describe the node's previous step, if the event needs it and another node has changed what it read."""
