@@ -18,6 +18,7 @@ from conclave.semantics.compiler import size_limits as module
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.size_limits import compile_limits
+from tests.random_cases import large
 
 WIDE = """
 from conclave import Model, Param, Range, Var, rule
@@ -46,10 +47,16 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
         check(str(tmp_path / "wide.py"))
 
 
-def test_a_model_that_takes_too_long_to_compile(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "MAX_COMPILE_WORK", 2_000)
-    with pytest.raises(UsageError, match=r"too large to compile: .* or wait for it with --seconds"):
-        check(Raft, n=7, engine="explorer")
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    "first",
+    [module._ESTIMATES[0]._replace(start=15_000), large(module._Estimate(15_000, 20_000, 0.0))],
+    ids=["at once", "at the second estimate"],
+)
+def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
+    monkeypatch.setattr(module, "_ESTIMATES", (first, module._ESTIMATES[1]._replace(start=60_000)))
+    with pytest.raises(UsageError, match=r"n=50 is too large: .* try n=\d+, or wait for it with --seconds"):
+        check(Raft, n=50)
 
 
 @pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])
@@ -59,10 +66,9 @@ def test_links_with_a_capacity_of_billions(n: int, seconds: float | None) -> Non
         check(Bully, n=n, seconds=seconds)
 
 
-def test_a_time_limit_lifts_the_limit_on_work(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "MAX_COMPILE_WORK", 1)
+def test_a_time_limit_disables_the_estimate() -> None:
     model = Bully(n=3)
-    with compile_limits(model, Deadline(1000.0)):
+    with compile_limits(model, compile_model, Deadline(1000.0)):
         compile_model(model, [])
 
 
@@ -78,7 +84,8 @@ def test_a_model_without_rules() -> None:
 def test_work_decides_and_no_clock(monkeypatch: pytest.MonkeyPatch) -> None:
     for clock in ("thread_time", "process_time"):
         monkeypatch.setattr(time, clock, count(step=1000).__next__)
-    with compile_limits(Bully(n=2), Deadline()):
+    monkeypatch.setattr(module, "_ESTIMATES", (module._Estimate(10, 1000, 1.0),))
+    with compile_limits(Bully(n=2), compile_model, Deadline()):
         Meter().add(module.MAX_COMPILE_WORK)
         with pytest.raises(UsageError, match="too large to compile"):
             Meter().add(1)

@@ -320,9 +320,10 @@ def compile_for_search(
     if may_prune and (kept := kept_system(model, properties)):
         return replace(kept, gaps=request.gaps)
 
-    with interruptible(request.deadline), compile_limits(model, request.deadline):
-        reporter = _compile_reporter(request)
-        system = compile_model(model, list(properties), for_search=may_prune, on_rule=reporter, meter=meter)
+    with interruptible(request.deadline):
+        compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
+        with compile_limits(model, compile_system, request.deadline):
+            system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
     keep_system(system)
     return system if request.gaps is None else replace(system, gaps=request.gaps)
 

@@ -1,16 +1,17 @@
 """Rejects a model that is too large to compile, or whose initial states are too many to list.
 
-``compile_limits`` first counts the rule instances and the size of a state, and then meters the compilation
-(``meter.py``). The limits count work and not seconds, so the outcome is the same on every machine.
+``compile_limits`` first counts the rule instances and the size of a state. It then meters the compilation
+(``meter.py``), and at two thresholds compiles small instances of the model to extrapolate the total. The limits count
+work and not seconds, so the outcome is the same on every machine.
 """
 
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.deadline import Deadline
-from conclave.base.errors import UsageError
+from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
 from conclave.language.classes.model_state import FEW_COMBINATIONS
 from conclave.language.data.ever_sent import SentSetType
@@ -34,12 +35,28 @@ MAX_COMPILE_WORK = 8_000_000
 
 TOO_MANY_INITIAL = "there are more than ten million initial states, too many to search one by one"
 
+_MANY_CELLS = 20_000
+"""With more cells than this, the compile time is estimated before compiling starts."""
+
+_TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
+
+
+class _Estimate(NamedTuple):
+    start: int
+    trial_work: int
+    margin: float
+
+
+_ESTIMATES = (_Estimate(400_000, 50_000, 2.0), _Estimate(1_600_000, 250_000, 1.0))
+"""Small sizes understate the growth in work, so the second estimate tries larger ones."""
+
 
 @contextmanager
-def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
-    """Raise ``UsageError`` if the model is too large, or if the block compiles for too long.
+def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
+    """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
 
     If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
+    ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
     """
     for rule in model.rules:
         steps = _count_instances(model, rule)
@@ -55,12 +72,21 @@ def compile_limits(model: Model, deadline: Deadline) -> Iterator[None]:
         yield
         return
 
-    with metered(Meter(MAX_COMPILE_WORK, _refuse_more_work)):
+    if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
+        _check_estimate(model, trial, _ESTIMATES[0])
+    estimates = [*_ESTIMATES]
+
+    def review() -> None:
+        if not estimates:
+            raise UsageError(
+                "the model is too large to compile: choose smaller parameters, or wait for it with --seconds"
+            )
+        _check_estimate(model, trial, estimates.pop(0))
+        total.limit = estimates[0].start if estimates else MAX_COMPILE_WORK
+
+    total = Meter(estimates[0].start, review)
+    with metered(total):
         yield
-
-
-def _refuse_more_work() -> None:
-    raise UsageError("the model is too large to compile: choose smaller parameters, or wait for it with --seconds")
 
 
 def initial_candidates(model: Model) -> "Candidates | None":
@@ -85,6 +111,43 @@ def too_many_initial(model: Model) -> bool:
 def require_enumerable_initial(model: Model) -> None:
     if too_many_initial(model):
         raise UsageError(f"{TOO_MANY_INITIAL}; choose smaller parameters, or use --engine auto")
+
+
+def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
+    """Count the work for smaller sizes, extrapolate, and raise ``UsageError`` if the result is too much."""
+    names = [name for name, value in model.parameters.items() if type(value) is int and value > 1]
+    name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
+    if name is None:
+        return
+
+    tried: list[tuple[int, float]] = []
+    for size in _TRIAL_SIZES:
+        if size >= model.parameters[name] or sum(work for _, work in tried) > estimate.trial_work:
+            break
+        try:
+            with metered(Meter(work=1)) as meter:
+                trial(type(model)(**{**model.parameters, name: size}))
+        except ConclaveError:  # the model does not support this size
+            continue
+        tried.append((size, meter.work))
+    if len(tried) < 2:
+        return
+
+    # Extrapolate from the two largest trials. The ratio must exceed 1, since its logarithm is a divisor.
+    (small, small_work), (large, large_work) = tried[-2:]
+    ratio = max(1.01, large_work / small_work)
+    wanted = model.parameters[name]
+    work = large_work * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
+    if estimate.margin * work > MAX_COMPILE_WORK:
+        # This is an upper bound on the size that fits.
+        headroom = max(1.0, MAX_COMPILE_WORK / 2 / large_work)
+        fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
+        seconds = 60 * work / MAX_COMPILE_WORK
+        duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
+        raise UsageError(
+            f"{name}={wanted} is too large: to compile the model would take {duration} or more; "
+            f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"
+        )
 
 
 def _state_size(model: Model) -> int:

@@ -63,7 +63,8 @@ def state_properties(request: Request) -> tuple[Property, ...]:
 def compile_query(request: Request, method: str) -> SymbolicQuery:
     """Raise ``UsageError`` if the model is too large to compile, and ``GaveUp`` at the deadline."""
     states = state_properties(request)
-    with interruptible(request.deadline), compile_limits(request.model, request.deadline):
+    trial = partial(compile_model, properties=list(states))
+    with interruptible(request.deadline), compile_limits(request.model, trial, request.deadline):
         growing = _growing_counters(request.model, states) if method == BOUNDED else None
         query = SymbolicQuery(request.model, states, _engines_for(request.model, states), growing)
         _ = query.system  # compile here, where the limits apply
