@@ -11,7 +11,6 @@ import pytest
 from conclave import ANY, Model
 from conclave.base.errors import ModelMistake
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
 from conclave.regression.comparing.by_rules import RuleComparison
 from conclave.regression.comparing.difference import DEFAULT_OBSERVED, behavior_difference
 from conclave.regression.comparing.mutants import mutants_of
@@ -55,7 +54,7 @@ def test_all_mutants(model: type[Model], given: dict[str, Any], monkeypatch: pyt
 
         rules.run_in_lockstep(300)
         if not rules.difference:
-            rules.aim(random_disagreements)
+            rules.aim()
         found = rules.difference
         assert (found is None) == expected.is_none, mutant.lines
         if found and not expected.unknown:
@@ -99,18 +98,15 @@ def test_broken_models_with_five_nodes(variant: type[Model]) -> None:
     rules = comparison(variant.__mro__[1](n=5, crashes=1), variant(n=5, crashes=1))
     rules.prove()
     assert not rules.proof
-    rules.aim(random_disagreements)
+    rules.aim()
     rules.run_machine_code()
     assert rules.difference
 
 
-@pytest.mark.parametrize("search", [random_disagreements, bounded_disagreements, None])
+@pytest.mark.parametrize("search", [RuleComparison.aim, RuleComparison.run_machine_code])
 def test_each_search_finds_a_difference_by_itself(search: Any) -> None:
     mutant = next(m for m in mutants_of(Relay) if m.text == "self.best >= self.sent")
     rules = comparison(Relay(), mutant.load()())
-    if search is None:
-        rules.run_machine_code()
-    else:
-        rules.aim(search)
+    search(rules)
     assert rules.difference and rules.difference.only_old
     assert rules.difference.only_old.trace.names == ["send()", "send()"]

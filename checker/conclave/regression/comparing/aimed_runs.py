@@ -7,16 +7,12 @@ from random import Random
 
 import numpy as np
 
-from conclave.base.deadline import check_deadlines
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
-from conclave.engines.smt.effort import BOUNDED, Effort
-from conclave.engines.smt.symbolic_engines import SymbolicEngines
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.native.compiled import NativeSystem, compile_native
-from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Predicate, TransitionSystem
@@ -27,15 +23,11 @@ _MAX_RUNS = 50_000
 _MAX_STEPS = 300
 
 
-def with_agreement(system: TransitionSystem, conditions: Sequence[Expr]) -> TransitionSystem:
-    """Return the system with one predicate: that none of the conditions holds."""
+def random_disagreements(system: TransitionSystem, conditions: Sequence[Expr], effort: int) -> Iterator[Trace]:
+    """Yield random runs of the machine code that meet a condition. ``effort`` scales their number and length."""
     terms = system.terms
     agrees = Predicate(_AGREEMENT.name, terms.not_(terms.or_(*conditions)), (), terms.false)
-    return replace(system, predicates=(agrees,))
-
-
-def random_disagreements(system: TransitionSystem, effort: int = 1) -> Iterator[Trace]:
-    """Yield random runs of the machine code that falsify the predicate. ``effort`` scales their number and length."""
+    system = replace(system, predicates=(agrees,))
     native = compile_native(system)
     walker = Walker(native, [_AGREEMENT], effort * _MAX_STEPS)
     random = Random(effort - 1)
@@ -48,14 +40,6 @@ def random_disagreements(system: TransitionSystem, effort: int = 1) -> Iterator[
             path = shrink(native, [_AGREEMENT], _AGREEMENT, start=start, path=walker.path(end))
             yield replay_labels(system, initial, path, False)
             walker.violations.clear()
-
-
-def bounded_disagreements(system: TransitionSystem) -> Iterator[Trace]:
-    """Yield such a run if bounded model checking finds one."""
-    result = SymbolicEngines(system).check(system.predicates[0], Scope.ALWAYS, BOUNDED, Effort(rounds_only=True))
-    check_deadlines()
-    if result.initial is not None:
-        yield replay(system.model, result.initial, result.steps)
 
 
 def parting_runs(old: NativeSystem, new: NativeSystem, initial: Sequence[tuple[State, State]]) -> Iterator[Trace]:

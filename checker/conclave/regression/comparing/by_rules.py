@@ -11,7 +11,7 @@ is open, and ``obstacle`` says why.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, zip_longest
 from random import Random
@@ -24,7 +24,7 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.sizes import open_sizes, resized, size_overrides, with_large_sizes
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
-from conclave.regression.comparing.aimed_runs import parting_runs, with_agreement
+from conclave.regression.comparing.aimed_runs import parting_runs, random_disagreements
 from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree
 from conclave.regression.comparing.equivalence import EquivalenceProver
@@ -37,7 +37,6 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.semantics.transitions.expr import Terms
-from conclave.semantics.transitions.system import TransitionSystem
 
 _MAX_AIMED_RUNS = 20
 _INITIAL_STATES = 100
@@ -170,11 +169,11 @@ class RuleComparison:
             if steps <= 0 or self.difference is not None:
                 return
 
-    def aim(self, search: Callable[[TransitionSystem], Iterator[Trace]]) -> None:
-        """Go on in lockstep from the states in which ``search`` finds the rules to disagree."""
+    def aim(self, effort: int = 1) -> None:
+        """Go on in lockstep from the states in which random runs find the rules to disagree."""
         if self._prover is not None and self._prover.open and not self._do_rules_disagree:
-            system = with_agreement(self._prover.miter.system, list(chain(*self._prover.open.values())))
-            for trace in self._until_found(self._wide.interpreted, search(system)):
+            traces = random_disagreements(self._prover.miter.system, list(chain(*self._prover.open.values())), effort)
+            for trace in self._until_found(self._wide.interpreted, traces):
                 self._do_rules_disagree = trace.fault is None
                 self._go_on_from(self._wide.interpreted, trace)
 

@@ -34,7 +34,6 @@ from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
-from conclave.regression.comparing.aimed_runs import bounded_disagreements, random_disagreements
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
 from conclave.regression.comparing.by_rules import RuleComparison, control_differences
 from conclave.regression.comparing.difference import (
@@ -288,12 +287,11 @@ class _Comparison:
 
     def _without_states(self) -> VersionChange:
         self._resize(self._searched)
-        self._attempt(lambda rules: rules.aim(random_disagreements), _SEARCH_SECONDS / 2)
+        self._attempt(RuleComparison.aim, _SEARCH_SECONDS / 2)
         if not self._has_larger_budgets:  # an invariant of the first budget need not hold with more early timeouts
             self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
         self._attempt(RuleComparison.run_machine_code, _SEARCH_SECONDS)
-        self._attempt(lambda rules: rules.aim(partial(random_disagreements, effort=4)), _SEARCH_SECONDS)
-        self._attempt(lambda rules: rules.aim(bounded_disagreements), _SEARCH_SECONDS)
+        self._attempt(lambda rules: rules.aim(effort=4), _SEARCH_SECONDS)
         self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _SEARCH_SECONDS)
         if self._proof:
             return self._proved()
