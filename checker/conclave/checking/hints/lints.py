@@ -13,6 +13,7 @@ from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Among, Map
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import MapType
+from conclave.language.diagnostics.remedies import node_type_in
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.model import Model, Rule
@@ -114,8 +115,20 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
                 reported.add(step.rule)
                 yield (
                     f"{step.rule} is no node's step, and {[*changed, *sent][0]} while that node is down: name the node "
-                    f"that takes the step, as in @rule(i=Node), or write by=None if this is meant"
+                    f"that takes the step, as in {_with_actor(step.rule, model)}, or write by=None if this is meant"
                 )
+
+
+def _with_actor(name: str, model: Model) -> str:
+    """Return the decorator of a rule with one more parameter, for its node, as the rule's class can spell it."""
+    rule = next(rule for rule in model.rules if rule.name == name)
+    taken = [parameter.name for parameter in rule.parameters]
+    actor = next(letter for letter in ("i", "node", "actor", "acting_node") if letter not in taken)
+
+    author = next((cls for cls in type(model).__mro__ if name in vars(cls)), type(model))
+    node = node_type_in(author) if hasattr(author, "Node") else "Crashes.Node"
+    parameters = [f"{actor}={node}", *(f"{other}=..." for other in taken)]
+    return f"@rule({', '.join(parameters)})"
 
 
 def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
