@@ -121,7 +121,9 @@ def test_conditions_with_commas_are_joined(run):
     )
     with pytest.raises(ModelMistake) as refused:
         run(source.replace("GUARD", "when(self.x == 0 or self.x == 1, self.x != 0)"))
-    assert run(source.replace("GUARD", refused.value.remedy.removeprefix("write "))).figures.states == 1
+    template = refused.value.remedy.partition(": ")[2].replace("...", "{}")
+    guard = template.format("(self.x == 0 or self.x == 1)", "self.x != 0")
+    assert run(source.replace("GUARD", guard)).figures.states == 1
 
 
 def test_messages_without_content(run):

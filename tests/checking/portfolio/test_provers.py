@@ -38,7 +38,7 @@ def test_the_summary_says_every_n_only_if_all_proofs_are_for_every_n(capsys: pyt
     show_run(for_every_n)
     assert "interleavings, every n" in capsys.readouterr().out
 
-    show_run(replace(for_every_n, verdicts=(*for_every_n.verdicts, *for_three.verdicts)))
+    show_run(replace(for_every_n, verdicts=(*for_every_n.verdicts, *for_three.verdicts)), asked=["no model error"])
     out = capsys.readouterr().out
     assert "every n (one works)" in out and "n=3 (no model error)" in out and "interleavings, every n" not in out
 
