@@ -84,7 +84,7 @@ def cases(seed):
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 def test_runs_are_proved_to_end_well_exactly_if_they_do(seed, monkeypatch):
     # This serves the message alone.
-    monkeypatch.setattr("conclave.engines.every_n.termination.prover.explain_end", lambda *_: "")
+    monkeypatch.setattr("conclave.engines.every_n.termination.prover.explain_condition", lambda *_: "")
     outcomes = set()
     for declared, condition in cases(seed):
         model = model_class(declared, condition, 3)
