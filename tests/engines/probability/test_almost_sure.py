@@ -201,11 +201,12 @@ def test_a_run_that_ends_refutes_the_claim_although_ties_come_first() -> None:
 
 
 @pytest.mark.parametrize(
-    ("model", "may_veto", "outcome"),
-    [(BoundedCoins, False, Outcome.HOLDS), (BoundedCoins, True, Outcome.VIOLATED), (WornCoins, False, Outcome.UNKNOWN)],
+    ("model", "may_veto", "sign"),
+    [(BoundedCoins, False, "✓"), (BoundedCoins, True, "✗"), (WornCoins, False, "◐")],
 )
-def test_a_bound_on_the_rounds_hides_no_trap(model: type[Coins], may_veto: bool, outcome: Outcome) -> None:
-    assert check(model, n=2, may_veto=may_veto, properties="termination").verdict("termination").outcome is outcome
+def test_a_bound_on_the_rounds_hides_no_trap(model: type[Coins], may_veto: bool, sign: str) -> None:
+    """The coins wear out in round 5, which lies beyond the bound that the ◐ names."""
+    assert check(model, n=2, may_veto=may_veto, properties="termination").verdict("termination").sign == sign
 
 
 def test_a_symmetric_model_is_decided_on_representatives(monkeypatch: pytest.MonkeyPatch) -> None:
