@@ -10,7 +10,7 @@ What the reduced graph cannot decide, such as whether a link of a given capacity
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from dataclasses import replace
 
@@ -28,6 +28,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, POR
 from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
@@ -293,6 +294,7 @@ class ReducedCheck:
             parameters=shown_parameters(exploration.model),
             verdicts=tuple(map(self._report, verdicts)),
             figures=figures,
+            notes=tuple(_reset_notes(exploration.compiled.system)),
             interrupted=exploration.interrupted,
             left_out={**left_out, **request.selection.left_out},
         )
@@ -334,3 +336,11 @@ class ReducedCheck:
             for verdict in analysis.verdicts(self._builder(exploration)):
                 verdicts.setdefault(verdict.property, self._report(verdict))
         return analysis.needs_all_steps
+
+
+def _reset_notes(system: TransitionSystem) -> Iterator[str]:
+    assert system.reduction is not None
+    cells = sorted(cell for _, values in system.reduction.resets for cell in values)
+    if cells:
+        names = ", ".join(dict.fromkeys(system.cells[cell].variable for cell in cells))
+        yield DetailNote(f"the search forgets these variables where they are never read again: {names}")
