@@ -67,10 +67,10 @@ def benchmark_of(
 
 
 RECORDED_LEADS = {
-    "Chang-Roberts n=10": 0.65,  # start-up
-    "Chang-Roberts n=14, termination": 0.6,  # the early turn of ``por``
-    "Ring n=3, one crash": 1.5,
-    "KRaft n=3, one crash": 1.3,  # the look beyond a ``within``
+    "Chang-Roberts n=10": 0.56,  # start-up
+    "Chang-Roberts n=14, termination": 0.63,  # the early turn of ``por``
+    "Ring n=3, one crash": 1.2,
+    "KRaft n=3, one crash": 1.9,  # the look beyond a ``within``
 }
 """The benchmarks of ``--guard``, each with the time of the reduced SPIN as a multiple of the default engine's."""
 

@@ -40,10 +40,19 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """For ``-m quick``, import only the files with that mark. The others take time, and need more packages."""
-    if config.getoption("markexpr") != "quick" or not collection_path.match("test_*.py"):
+    """Import only the files that may have a chosen test. The others take time, and need more packages."""
+    if not collection_path.match("test_*.py"):
         return None
-    return None if b"pytest.mark.quick" in collection_path.read_bytes() else True
+    if config.getoption("markexpr") == "quick":
+        entries: tuple[str, ...] = ("quick",)
+    elif _is_plain(config):
+        entries = DEFAULT
+    else:
+        return None
+    name = collection_path.relative_to(config.rootpath).as_posix()
+    text = collection_path.read_text(encoding="utf-8")
+    is_needed = any(name.startswith(entry.partition("::")[0]) or f"pytest.mark.{entry}" in text for entry in entries)
+    return None if is_needed else True
 
 
 @pytest.hookimpl(wrapper=True)
@@ -79,12 +88,13 @@ def pytest_testnodedown(node: Any) -> None:
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     middle, full = config.stash.get(_LEFT_OUT, (0, 0))
+    at_least = "at least " if _is_plain(config) else ""  # it has not imported all files
     if middle:
         alternative = "" if config.getoption("sample") else ", or name a folder or a file"
-        terminalreporter.write_line(f"Tests left out: {middle}. Add --middle to run them{alternative}.")
+        terminalreporter.write_line(f"Tests left out: {at_least}{middle}. Add --middle to run them{alternative}.")
     if full:
         terminalreporter.write_line(
-            f"Long tests and further random cases left out: {full}. Add --full, which also generates more cases."
+            f"Long tests and further random cases left out: {at_least}{full}. Add --full, which generates more, too."
         )
 
 
@@ -122,6 +132,10 @@ def _may_be_default(item: pytest.Item) -> bool:
 
 def _matches(item: pytest.Item, entries: tuple[str, ...]) -> bool:
     return item.nodeid.startswith(entries) or any(marker.name in entries for marker in item.iter_markers())
+
+
+def _is_plain(config: pytest.Config) -> bool:
+    return not (_is_narrowed(config) or any(map(config.getoption, ("middle", "sample", "full"))))
 
 
 def _is_narrowed(config: pytest.Config) -> bool:

@@ -85,7 +85,7 @@ def test_a_case_runs_or_is_counted(
     assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list(passed)
     left_out = {"--middle": needs_middle, "--full": needs_full}
     expected = [(str(len(cases)), option) for option, cases in left_out.items() if cases]
-    assert re.findall(r"left out: (\d+)\. Add (--\w+)", output) == expected
+    assert re.findall(r"left out: (?:at least )?(\d+)\. Add (--\w+)", output) == expected
 
 
 def test_a_sample_has_every_fifth_middle_case_of_each_file(project: Path) -> None:

@@ -80,6 +80,6 @@ def test_other_engines_give_none_either(engine):
     assert uniqueness("within", "timeout", "long", partitions=1, engine=engine).sign != "✓"
 
 
-@pytest.mark.parametrize("bound", map(large, BOUNDS))
+@pytest.mark.parametrize("bound", [*map(large, BOUNDS)])
 def test_a_bound_that_is_wide_enough_lets_the_timer_run_out(bound):
     assert uniqueness(bound, "timeout", "long", partitions=1, wider=160).outcome is Outcome.VIOLATED

@@ -51,9 +51,10 @@ def test_the_explorer_counts_as_the_interpreter_does(ring, budget):
 
 
 @pytest.mark.soundness
-@settings(max_examples=cases(48), derandomize=True)
-@given(rings(), st.integers(0, 1), st.sampled_from(["por", "bdd", "induction", "bmc"]))
-def test_no_engine_contradicts_the_explorer(ring, budget, engine):
+@pytest.mark.parametrize("engine", ["por", "bdd", "induction", "bmc"])
+@settings(max_examples=cases(12), derandomize=True)
+@given(rings(), st.integers(0, 1))
+def test_no_engine_contradicts_the_explorer(engine, ring, budget):
     cls = load_class(ring.source)
     parameters = {"n": 2, "crashes": ring.crashes, "early_timeouts": budget}
     expected = check(cls, engine="explorer", options={"no_symmetry": True}, **parameters)
