@@ -32,6 +32,7 @@ from conclave.language.data.counters import counter_types
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.scope_text import Extent, Method, Setting
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -160,6 +161,19 @@ def test_an_ordinary_timed_result_is_short_and_plain(stalls, capsys):
     text = " ".join(" ".join(lines).split())
     assert "longest time without a leader" in text
     assert not re.search(r"\b(vacuous|resolution|zones?|ties?|outages?|further checks)\b", text)
+
+
+def test_a_proof_with_drift_names_its_resolution(capsys):
+    main(["run", "bully-timed", "n=2", "drift=100", "resolution=100", "--property", "termination"])
+    out = capsys.readouterr().out
+    assert "the resolution of time is 100" in out and "on time" not in out
+
+
+def test_a_lower_bound_is_not_called_the_worst_case():
+    failover = Failover(5, explanation="no leader from crash(i=0) on, for 5 (stand)", trace=object())
+    for is_exact in (True, False):
+        proof = Verdict("recovery", Outcome.HOLDS, "", "explorer", failover=replace(failover, is_exact=is_exact))
+        assert ("worst case" in verdicts_text(Run(MODEL, "m", {}, (proof,)))) == is_exact
 
 
 def test_a_check_shows_neither_lifted_limits_nor_its_own_premises():

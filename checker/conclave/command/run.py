@@ -329,8 +329,9 @@ def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> N
         from conclave.command.show_verdicts import shown_verdicts
 
         show_run(result, args.all, args.diagram, printed, args.property, args.verbose)
-        if any(verdict.bounded_by for verdict in shown_verdicts(result, args.property, args.verbose or args.all)):
-            _remark_on_limits(args, result)
+        shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
+        if shown.bounded:
+            _remark_on_limits(args, shown)
         if result.holds and args.engine != EVERY_N:
             _suggest_faults(args, result)
 

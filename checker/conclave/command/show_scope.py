@@ -15,7 +15,7 @@ from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.notes import AssumptionNote, DetailNote, NeverEnabledNote, TimeNote
-from conclave.semantics.results.scope_text import Method, describe_runs
+from conclave.semantics.results.scope_text import SKIPS_IGNORED, Method, describe_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 Phrases = dict[str, tuple[str, ...]]
@@ -109,13 +109,13 @@ def _runs(verdict: Verdict, result: Run, verbose: bool) -> Iterator[str]:
     assumed = (one for one in verdict.assumptions if one.kind is AssumptionKind.EARLY_TIMEOUTS and not one.text)
     yield next((one.condition for one in assumed if one.condition), extent.setting.early_timeouts)
     if verbose or not verdict.is_beside_explorer or not extent.is_confirmed:
-        yield from extent.details
+        yield from (detail for detail in extent.details if verbose or detail != SKIPS_IGNORED)
 
 
-def _assumptions(verdict: Verdict, verbose: bool) -> list[str]:
-    """Return a phrase for each assumption. Unless ``verbose``, they are plain, and those on time share a line."""
+def _assumptions(verdict: Verdict, is_literal: bool) -> list[str]:
+    """Return a phrase for each assumption. Unless ``is_literal``, they are plain, and those on time share one."""
     phrases = [one.text if one.kind is AssumptionKind.EARLY_TIMEOUTS else one.phrase for one in verdict.assumptions]
-    if verbose:
+    if is_literal:
         return phrases
 
     delays = next((one.text for one in verdict.assumptions if one.kind is AssumptionKind.LATENCY), "")
@@ -128,7 +128,8 @@ def _assumptions(verdict: Verdict, verbose: bool) -> list[str]:
 
 def _assumed(result: Run, proofs: Sequence[Verdict], verbose: bool) -> str:
     """What the environment of a program assumes also bears on its counterexamples, so it needs no proof."""
-    phrases = _phrases(proofs, lambda proof: _assumptions(proof, verbose), set())
+    is_literal = verbose or bool(result.model.parameters.get("drift"))  # a proof with drift rests on its ticks
+    phrases = _phrases(proofs, lambda proof: _assumptions(proof, is_literal), set())
     own = {one.text for v in result.verdicts for one in v.assumptions if one.kind is not AssumptionKind.ENVIRONMENT}
     general = [line for line in result.assumptions if line not in own and line not in phrases]
     return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))

@@ -79,8 +79,9 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
-        if verdict.failover is not None and verdict.is_proof:
-            lines.append(wrap_text(reworded(verdict.failover.note), " " * (width + 6), width + 6))
+        if (failover := verdict.failover) is not None and verdict.is_proof:
+            note = reworded(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
+            lines.append(wrap_text(note, " " * (width + 6), width + 6))
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
         lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))

@@ -23,7 +23,13 @@ from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.notes import NeverEnabledNote
-from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
+from conclave.semantics.results.scope_text import (
+    SKIPS_IGNORED,
+    Extent,
+    Method,
+    belongs_to_environment,
+    early_timeouts_suffix,
+)
 from conclave.semantics.results.verdict import (
     SEARCH_ON,
     STOPPED_AT_ERROR,
@@ -122,7 +128,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
     details = ["from disk"] if exploration.search.on_disk else []
     if exploration.system.ignored:
-        details.append("skipping ignored messages")
+        details.append(SKIPS_IGNORED)
     persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:
         details.append(f"resumed at {plural(persistent.resumed, 'state')}")

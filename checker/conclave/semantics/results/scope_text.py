@@ -117,6 +117,7 @@ _OF_PROGRAMS = ("preemptions", "skew", "sigterms")
 """In a model, a parameter of such a name is the model's own."""
 
 NO_FAULTS = "no faults"
+SKIPS_IGNORED = "skipping ignored messages"
 
 
 def describe_faults(model: Model) -> str:

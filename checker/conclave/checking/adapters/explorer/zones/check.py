@@ -58,7 +58,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
+from conclave.semantics.results.scope_text import SKIPS_IGNORED, Extent, Method, belongs_to_environment
 from conclave.semantics.results.verdict import (
     STOPPED_AT_ERROR,
     Outcome,
@@ -398,7 +398,7 @@ class _ZoneCheck:
     @property
     def _builder(self) -> VerdictBuilder:
         system = self._space.system
-        details = ("skipping ignored messages",) if system.ignored else ()
+        details = (SKIPS_IGNORED,) if system.ignored else ()
         extent = Extent(Method.PARTIAL, self._search.fields.stored, details=details, unit="zone")
         if self._runs is not None:
             reached = int(self._runs.at_horizon.sum())
