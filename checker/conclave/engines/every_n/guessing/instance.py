@@ -33,7 +33,7 @@ class TooHard(Exception):
 
 
 class SamplingInstance(SmallInstance):
-    """Expands one variable at a time, which leaves most of the work to Z3."""
+    """Expands one variable at a time, which leaves most of the work to Z3, and counts majorities directly."""
 
     def __init__(self, rules: TranslatedRules, nodes: int, window: range = WIDE) -> None:
         self._window = window
@@ -95,8 +95,11 @@ class SamplingInstance(SmallInstance):
         ]
 
     def _expand(self, formula: Term) -> Term:
-        if not z3.is_quantifier(formula) or majority_body(formula) is not None:
+        if not z3.is_quantifier(formula):
             return super()._expand(formula)
+
+        if majority_body(formula) is not None:
+            return self._counted_majority(formula)
 
         names, body = open_quantifier(formula)
         body = self._expand(body)

@@ -1,8 +1,8 @@
 """Quantifier-free queries about an instance with few nodes, which yield counterexamples to induction and unsat cores.
 
 With quantifiers over an unknown n, Z3 seldom finds a solution and may diverge. ``SmallInstance`` fixes n and the range
-of unbounded numbers, expands each quantifier into its cases, and counts majorities. All queries share one incremental
-solver, in which each lemma, guard and violation is asserted once under an activation literal.
+of unbounded numbers, and expands each quantifier into its cases. All queries share one incremental solver, in which
+each lemma, guard and violation is asserted once under an activation literal.
 
 The answers only guide a proof, or explain why it fails. What holds in a small instance is proved again for every n.
 """
@@ -18,7 +18,13 @@ import z3
 
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.translation.formulas import open_quantifier, outermost_quantifiers, range_of, subterms
-from conclave.engines.every_n.translation.majorities import electorate_in, majority_body
+from conclave.engines.every_n.translation.majorities import (
+    MAJORITY,
+    electorate_in,
+    finite_majorities,
+    finite_majority_facts,
+    majority_body,
+)
 from conclave.engines.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
 from conclave.engines.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.engines.smt.solvers import check
@@ -51,7 +57,7 @@ class SmallInstance:
 
         self._flags: dict[object, Term] = {}
         self._solver = z3.SimpleSolver()
-        self._solver.add(*map(self._ground, rules.facts))
+        self._solver.add(*map(self._ground, rules.facts), *finite_majority_facts(nodes))
 
     def may_violate(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> bool:
         """Return whether Z3 finds a counterexample to induction in time."""
@@ -149,8 +155,7 @@ class SmallInstance:
         """Return the number of cases that the quantifiers of ``formula`` expand to."""
         total = 0
         for binder in outermost_quantifiers(formula):
-            cases = 1 if majority_body(binder) is not None else prod(map(len, self._domains(binder)))
-            total += cases * max(1, self.count_cases(open_quantifier(binder)[1]))
+            total += prod(map(len, self._domains(binder))) * max(1, self.count_cases(open_quantifier(binder)[1]))
         return total
 
     def _expand(self, formula: Term) -> Term:
@@ -158,7 +163,7 @@ class SmallInstance:
             inner = [(part, self._expand(part)) for part in outermost_quantifiers(formula)]
             return z3.substitute(formula, *inner) if inner else formula
 
-        if majority_body(formula) is not None:
+        if electorate_in(formula, self.rules.vocabulary.electorates) is not None:
             return self._counted_majority(formula)
 
         distinct: dict[int, Term] = {}
@@ -187,7 +192,10 @@ class SmallInstance:
         for k in range(quantifier.num_vars()):
             name = quantifier.var_name(k)
             sort = quantifier.var_sort(k)
-            yield self.values(sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None)
+            if name == str(MAJORITY):
+                yield [*map(z3.IntVal, range(len(finite_majorities(self._nodes))))]
+            else:
+                yield self.values(sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None)
 
     def values(self, sort: Any, kind: ScalarKind | None = None) -> list[Term]:
         """Return the values of a sort. Integers are nodes by default; an undeclared ``kind`` has all numbers in use."""

@@ -3,9 +3,10 @@
 A majority is identified by an integer. Number 0 is the set of all nodes.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
+from itertools import combinations
 
 import z3
 
@@ -98,3 +99,14 @@ def axioms() -> Sequence[Term]:
         z3.ForAll([a, b], z3.Implies(z3.And(*are_majorities), is_shared), patterns=[z3.MultiPattern(*are_majorities)]),
         z3.ForAll([a], z3.Implies(z3.And(_IS_MAJORITY(a), N > 1), are_two), patterns=[_IS_MAJORITY(a)]),
     ]
+
+
+def finite_majorities(nodes: int) -> list[tuple[int, ...]]:
+    """Return the set of all ``nodes`` nodes, followed by the minimal majorities."""
+    return [tuple(range(nodes)), *combinations(range(nodes), nodes // 2 + 1)]
+
+
+def finite_majority_facts(nodes: int) -> Iterator[Term]:
+    for k, majority in enumerate(finite_majorities(nodes)):
+        yield _IS_MAJORITY(k)
+        yield from (_HAS(k, node) == (node in majority) for node in range(nodes))
