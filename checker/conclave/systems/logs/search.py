@@ -129,7 +129,6 @@ class TraceSearch:
             stack.popleft()
         for key in list(visited)[: len(visited) - WINDOW]:
             del visited[key]
-        self.sent.drop_oldest()
 
         # Cutting the chain of parents lets the older points be freed.
         if not self.keeps_steps:

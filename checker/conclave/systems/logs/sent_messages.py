@@ -6,7 +6,6 @@ backtrack over the interleaving. Messages are indexed by the fields that events 
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
@@ -19,9 +18,6 @@ from conclave.semantics.interpreter.interpreter import Message
 from conclave.systems.logs.event import Event
 from conclave.systems.logs.hidden_steps import MatchedStep
 from conclave.systems.logs.step_matcher import StepMatcher
-
-MAX_MESSAGES = 100_000
-"""Older messages count as lost."""
 
 MAX_CANDIDATES = 100
 """A lookup considers only this many of the latest messages."""
@@ -39,40 +35,29 @@ class SentMessages:
         self.networks = {name: links for name, links in unordered.items() if not links.is_monotonic}
         self._positions = {name: list(model.variables).index(name) for name in self.networks}
 
-        self._order: deque[Message] = deque()
-        self._present: dict[Message, None] = {}
+        self._sent: dict[Message, None] = {}
         self._index: dict[tuple[str, ...], dict[Key, dict[Message, None]]] = {}
-        self._forgotten = 0
 
     def __len__(self) -> int:
-        return self._forgotten + len(self._order)
+        return len(self._sent)
 
     def add(self, message: Message) -> None:
         """Record a message, unless it was lost at once or has been sent before."""
-        if message.vanished or message.network not in self.networks or message in self._present:
+        if message.vanished or message.network not in self.networks or message in self._sent:
             return
-        self._present[message] = None
-        self._order.append(message)
+        self._sent[message] = None
         for fields, index in self._index.items():
             index.setdefault(self._key(message, fields), {})[message] = None
 
     def truncate(self, count: int) -> None:
         """Backtrack to the point at which ``count`` messages had been sent."""
         while len(self) > count:
-            self._drop(self._order.pop())
-
-    def drop_oldest(self) -> None:
-        while len(self._order) > MAX_MESSAGES:
-            self._drop(self._order.popleft())
-            self._forgotten += 1
-
-    def _drop(self, message: Message) -> None:
-        del self._present[message]
-        for fields, index in self._index.items():
-            del index[self._key(message, fields)][message]
+            message, _ = self._sent.popitem()
+            for fields, index in self._index.items():
+                del index[self._key(message, fields)][message]
 
     def recent_to(self, node: Plain) -> list[Message]:
-        return [message for message in islice(reversed(self._order), MAX_CANDIDATES) if message.target == node][::-1]
+        return [message for message in islice(reversed(self._sent), MAX_CANDIDATES) if message.target == node][::-1]
 
     def matching(self, event: Event) -> Iterator[Message]:
         """Yield the messages that ``event`` may have received, latest first."""
@@ -85,7 +70,7 @@ class SentMessages:
         # An index is built when an event first mentions this combination of fields; ``add`` keeps it up to date.
         if fields not in self._index:
             index: dict[Key, dict[Message, None]] = {}
-            for message in self._order:
+            for message in self._sent:
                 index.setdefault(self._key(message, fields), {})[message] = None
             self._index[fields] = index
 
