@@ -52,11 +52,6 @@ def unsupported(what: str) -> NoReturn:
     refuse(f"psycopg runs without {what}", "see what is supported: conclave help postgres")
 
 
-def assume(assumption: str) -> None:
-    if Machine.current is not None:
-        Machine.current.world.assumptions.add(assumption)
-
-
 def note_pid_read() -> None:
     if Machine.current is not None:
         Machine.current.world.use(FRESH_PIDS)

@@ -19,6 +19,7 @@ from psycopg.pq.misc import ConninfoOption
 
 from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import conninfo, hooks
+from conclave.systems.programs.machine.scheduler import assume
 from conclave.systems.programs.servers.postgres import wire
 
 __impl__ = "python"
@@ -234,7 +235,7 @@ class PGconn(_Partial):
             if options.get(name) not in (None, "any", "primary", "read-write"):
                 hooks.unsupported(f"the option {name}={options[name]}")
         if options.get("sslmode", "").startswith(("require", "verify")):
-            hooks.assume(departures.PSYCOPG_TLS)
+            assume(departures.PSYCOPG_TLS)
 
         self = cls(options)
         self._link = sockets.socket()

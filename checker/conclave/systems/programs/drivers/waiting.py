@@ -14,7 +14,7 @@ from typing import Any
 from psycopg import errors
 
 from conclave.systems.programs import departures
-from conclave.systems.programs.drivers import hooks
+from conclave.systems.programs.machine.scheduler import assume
 
 _DEFAULT_CONNECT_TIMEOUT = 130
 
@@ -58,7 +58,7 @@ async def wait_conn_async(gen: _Operation, interval: float = 0, timeout: float |
 def _unless_default(timeout: float | None) -> float | None:
     if timeout != _DEFAULT_CONNECT_TIMEOUT:
         return timeout
-    hooks.assume(departures.PSYCOPG_TIMEOUT.format(seconds=timeout))
+    assume(departures.PSYCOPG_TIMEOUT.format(seconds=timeout))
     return None
 
 

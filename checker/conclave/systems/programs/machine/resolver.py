@@ -12,7 +12,7 @@ from typing import Any
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
 from conclave.systems.programs.machine.hosts import host_name, named, numeric
-from conclave.systems.programs.machine.scheduler import Machine, is_own_code, refuse
+from conclave.systems.programs.machine.scheduler import assume, is_own_code, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
@@ -31,15 +31,10 @@ def host_of(name: Any) -> str:
     if _NUMBERS.fullmatch(text) and not _is_address(text):
         raise _not_found()
     if ":" in text:
-        _assume(departures.ONE_FAMILY)
+        assume(departures.ONE_FAMILY)
     elif text not in _ALIASES and not is_numeric(text):
-        _assume(departures.HOST_NAMES)
+        assume(departures.HOST_NAMES)
     return _ALIASES.get(text) or named(text.removeprefix(_MAPPED) if "." in text else text)
-
-
-def _assume(line: str) -> None:
-    if Machine.current is not None:
-        Machine.current.world.assumptions.add(line)
 
 
 def _is_address(text: str) -> bool:
@@ -61,7 +56,7 @@ def address_of(given: Any, family: int, call: str) -> Address:
     if len(given) not in lengths:
         raise TypeError(f"{name} address must be a pair (host, port)")
     if family == _socket.AF_INET6 and call != "getnameinfo":
-        _assume(departures.ONE_FAMILY)
+        assume(departures.ONE_FAMILY)
     host = host_of(given[0])
     port = operator.index(given[1])
     if port not in _PORTS:
@@ -90,7 +85,7 @@ def _getaddrinfo(host: Any, port: Any, family: int = 0, type: int = 0, proto: in
     # These may have ::1 first. For TCP, a library tries all addresses; the caller of ``socket.getaddrinfo`` may not.
     has_both_families = family == _socket.AF_UNSPEC and host in (None, "localhost", b"localhost")
     if has_both_families and (type == _socket.SOCK_DGRAM or is_own_code(sys._getframe(1).f_back)):
-        _assume(departures.ONE_FAMILY)
+        assume(departures.ONE_FAMILY)
     if host is None:
         host = "" if flags & _socket.AI_PASSIVE else LOOPBACK
     found = host_of(host)

@@ -529,6 +529,11 @@ def of_process() -> Machine:
     return machine
 
 
+def assume(assumption: str) -> None:
+    if Machine.current is not None:
+        Machine.current.world.assumptions.add(assumption)
+
+
 def refuse(problem: str, remedy: str) -> NoReturn:
     of_process().halt(ModelMistake(problem, remedy, caller()))
 
