@@ -22,13 +22,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import Actor, Party, Program
+from conclave import Actor, Party, Program, check
 from conclave.errors import UsageError
 from conclave.systems.actors.host import MAX_MESSAGE_BYTES, _reject_self_connection
 from conclave.systems.actors.serve import serve
 from conclave.systems.actors.snapshot import Snapshot
 from conclave.systems.actors.wire import Codec, Malformed, Unencodable
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 RAFT = Path(__file__).parents[3] / "examples" / "raft.py"
 
@@ -238,6 +238,33 @@ def cycle():
     items = []
     items.append(items)
     return items
+
+
+@pytest.mark.parametrize(
+    ("make", "words"),
+    some(
+        [
+            (lambda: Ballot(deque([Role(3)], 1)), None),
+            (lambda: Text("a"), "an object of the class Text"),
+            (lambda: defaultdict(cycle), "a defaultdict whose factory"),
+            (cycle, "a value that contains itself"),
+            (lambda: "\ud83d\ude00", "would not come back the same"),
+        ],
+        3,
+    ),
+)
+def test_run_says_what_serve_cannot_send_or_store(make, words):
+    class Node(Actor):
+        claims = ()
+
+        def on_start(self):
+            self.send(0, make())
+
+        def on_message(self, sender, message):
+            self.disk["last"] = message
+
+    notes = [note for note in check(Node, n=1).notes if "serve" in note]
+    assert [note.split()[3] for note in notes if words in note] == (["send", "store"] if words else [])
 
 
 @pytest.mark.parametrize(

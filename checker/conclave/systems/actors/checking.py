@@ -175,7 +175,7 @@ def tabulate_all_steps(checker: Checker, properties: Sequence[str], call: Engine
 
 
 def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
-    """Report what the steps have shown of the code: idle handlers and unreached lines."""
+    """Report what the steps have shown of the code: idle handlers, unreached lines, and values that cannot be sent."""
     behavior = model._tables.behavior
     for kind, has_answered in behavior.bound_has_result.items():
         if not has_answered:
@@ -184,8 +184,11 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
         warn(model, warning)
 
     if engine == EXPLORER and result.is_complete:
-        return replace(result, unreached=behavior.tracer.unreached())
-    return result
+        result = replace(result, unreached=behavior.tracer.unreached())
+
+    for message in model._tables.numbering.messages:
+        behavior.portability.check("send", [0, message.value])
+    return replace(result, notes=(*result.notes, *behavior.portability_notes()))
 
 
 def reject_unsupported(request: Request, engine: str) -> None:

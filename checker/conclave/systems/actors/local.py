@@ -41,6 +41,7 @@ from conclave.systems.actors.runtime import WaitKind
 from conclave.systems.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.systems.actors.shared_data import SharedData
 from conclave.systems.actors.snapshot import Snapshot, attributes_of
+from conclave.systems.actors.wire import Portability
 
 MAX_OUTCOMES = 256
 _MAX_OUTPUT_LINES = 40
@@ -151,6 +152,7 @@ class Behavior:
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared)
         self.tracer = LineTracer(set(config.classes))
+        self.portability = Portability(dict.fromkeys(config.classes))
 
         self.states: dict[Hashable, LocalState] = {}
         self.work = 0
@@ -236,6 +238,10 @@ class Behavior:
         view = "what state() returns" if has_abstraction else "its attributes"
         line = f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"
         return {line: "abstract state" if has_abstraction else "hidden state"}
+
+    def portability_notes(self) -> Sequence[str]:
+        """Return what would keep ``conclave serve`` from sending or storing the values of these actors."""
+        return [*self.portability.notes()]
 
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         """Return whether the code of a class runs in the checker's own modules, and has to be watched."""
@@ -510,7 +516,7 @@ class Behavior:
         return local
 
     def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
-        """Called for each new state, with a process that is in it."""
+        self.portability.check("store", process.disk)
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         try:

@@ -20,8 +20,10 @@ from typing import Any
 from uuid import UUID
 
 from conclave.systems.actors.actor import Actor
+from conclave.systems.actors.formatting import format_value
+from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.actors.runtime import Reply, Request
-from conclave.systems.actors.snapshot import attributes_of, layout
+from conclave.systems.actors.snapshot import Snapshot, attributes_of, layout
 
 _MAX_DEPTH = 100
 _AGAIN = "<again>"
@@ -184,3 +186,30 @@ def _fields(cls: Any) -> list[str]:
     if dataclasses.is_dataclass(cls):
         return [field.name for field in dataclasses.fields(cls) if field.init or field.default is dataclasses.MISSING]
     return list(cls._fields) if issubclass(cls, tuple) else []
+
+
+class Portability:
+    """Finds the messages and disks of a search that ``serve`` would not restore as they are."""
+
+    def __init__(self, classes: Iterable[type]) -> None:
+        self._codec = Codec(classes)
+        self._passed = set[bytes]()
+        self.problems: dict[str, str] = {}
+        """For "send" and "store", the first value that fails."""
+
+    def check(self, verb: str, value: Any) -> None:
+        if verb in self.problems:
+            return
+        try:
+            line = self._codec.encode(value)
+            if line not in self._passed and Snapshot({}).freeze(self._codec.decode(line)) != Snapshot({}).freeze(value):
+                raise Malformed
+            self._passed.add(line)
+        except Unencodable as error:
+            self.problems[verb] = str(error)
+        except (Malformed, UnreadableState):
+            self.problems[verb] = f"{format_value(value, 3)}, which would not come back the same"
+
+    def notes(self) -> list[str]:
+        remedy = "use plain data, or a class of the actor's module"
+        return [f"conclave serve cannot {verb} {problem}; {remedy}" for verb, problem in sorted(self.problems.items())]

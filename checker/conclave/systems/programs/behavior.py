@@ -158,6 +158,9 @@ class ProgramBehavior(Behavior):
         lines = [departures.HIDDEN_STATE, *self.world.describe_assumptions(), *scope]
         return {line: departures.subject_of(line) for line in lines}
 
+    def portability_notes(self) -> Sequence[str]:
+        return ()
+
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         return not issubclass(cls, Program)
 
