@@ -1,4 +1,4 @@
-"""Compiling for a search leaves out set elements that never occur, and changes no reachable step."""
+"""Compiling for a search prunes instances and set elements, and changes no reachable step."""
 
 from __future__ import annotations
 
@@ -9,7 +9,12 @@ from typing import Any
 
 import pytest
 
+from conclave import check
+from conclave.base.errors import ModelMistake
 from conclave.engines.search import exploration
+from conclave.models.bully import Bully
+from conclave.semantics.compiler import compile as compiler
+from conclave.semantics.compiler import pruning
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from tests.generation.drawing import strategy_of
@@ -70,16 +75,19 @@ def random_rules(rng: random.Random) -> Source:
 
 
 @pytest.mark.soundness
-def test_random_models_take_the_steps_of_the_interpreter() -> None:
+def test_random_models_take_the_steps_of_the_interpreter(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pruning, "MIN_INSTANCES", 1)
+    monkeypatch.setattr(pruning, "MIN_GROUP", 2)
+
     def compare(made: Source) -> Counter[str]:
         system = compile_model(load_module(made.source), [], for_search=True)
         problem, statistics = system_differs(system, UpToHorizon.of(system), [], most=8)
         assert not problem
-        return Counter(steps=statistics["steps"])
+        return Counter(steps=statistics["steps"], skipped=3 * 24 - len(system.executions))
 
     seeds = range(cases(10))
     total = sum(map_examples(compare, strategy_of(random_rules), seeds=seeds), Counter[str]())
-    assert total["steps"] > 10 * len(seeds), total
+    assert total["steps"] > 10 * len(seeds) and total["skipped"] > 10 * len(seeds), total
 
 
 CHOICE = """
@@ -96,6 +104,12 @@ CHOICE = """
 """
 
 
+def test_few_of_many_instances_are_executed() -> None:
+    system = compile_model(load(CHOICE), [], for_search=True)
+    assert len(system.executions) < 3**7 / 10 and len(system.instances) < 10
+    assert check(load(CHOICE), engine="explorer").figures.states == 3
+
+
 def test_progress_names_the_rule_and_its_instances(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(exploration, "_QUIET_COMPILE_SECONDS", 0)
     monkeypatch.setattr(exploration, "_SLICE", 1e-6)
@@ -104,6 +118,31 @@ def test_progress_names_the_rule_and_its_instances(monkeypatch: pytest.MonkeyPat
     assert "compiling the rule choose (2 187 instances)" in {report.activity for report in reports}
 
 
-def test_a_mistake_in_dead_code_is_not_reported() -> None:
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        "    @rule\n    def last(self):\n        when(self.box[0])\n        self.x = {1}\n",
+        "    @invariant\n    def wrong(self):\n        return self.x == (1, 2)\n",
+    ],
+)
+def test_a_mistake_is_reported_before_the_slow_rule(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
+    monkeypatch.setattr(compiler, "SLOW_WORK", -1)
+    executed: list[int] = []
+    with pytest.raises(ModelMistake):
+        compile_model(load(CHOICE + mistake), on_rule=lambda _, instances: executed.append(instances))
+    assert not executed
+
+
+def test_a_mistake_in_dead_code_is_not_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(compiler, "SLOW_WORK", -1)
     dead = "    @rule\n    def last(self):\n        when(self.box[2])\n        self.x = {1}\n"
     assert compile_model(load(CHOICE + dead), for_search=True).instances
+
+
+@pytest.mark.parametrize("faults", [{}, {"wrong_suspicions": 1}, {"crashes": 1, "restarts": 1}], ids=str)
+def test_faults_that_are_turned_off_are_skipped_as_a_whole(faults: dict[str, int]) -> None:
+    exact, pruned = (compile_model(Bully(n=4, **faults), [], for_search=flag) for flag in (False, True))
+    assert [(step.rule, step.arguments) for step in pruned.instances] == [
+        (step.rule, step.arguments) for step in exact.instances
+    ]
+    assert len(pruned.executions) < len(exact.executions) - 25

@@ -83,13 +83,15 @@ class ClockedSteps:
 
     # Guards.
 
-    def begin(self, context: Context, rule: Rule, arguments: Sequence[Argument]) -> None:
-        """Add the guards of the clock."""
+    def begin(self, context: Context, rule: Rule, arguments: Sequence[Argument] | None) -> None:
+        """Add the guards of the clock. Without ``arguments``, leave out those that depend on them."""
         terms = self._terms
         if rule.timing is Pace.TICK:
             context.guard(terms.not_(self._has_due_timer(context)))
             for node, waits in self.waiting_clocks(context).items():
                 context.put(self._cell(*clock_variable(node)), terms.number(waits))
+        if arguments is None:
+            return
 
         if (network := self._clock.stalled_by(rule)) is not None:
             context.guard(self._has_message(context, network, indices_of(arguments)))

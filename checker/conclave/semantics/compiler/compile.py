@@ -9,12 +9,13 @@ For an explicit-state search, the same fixed point also finds the elements that 
 
 from __future__ import annotations
 
+import math
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import partial
-from itertools import compress, groupby, islice
+from functools import cache, partial
+from itertools import compress, count, groupby, islice, takewhile
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
@@ -57,6 +58,7 @@ from conclave.semantics.compiler.known_bits import KnownBitsTerms
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.normal_form import build_normalizer, check_initial_counters, normalize_counters
 from conclave.semantics.compiler.packing import unpack
+from conclave.semantics.compiler.pruning import Pruner
 from conclave.semantics.compiler.symbolic_execution import SymbolicExecution
 from conclave.semantics.compiler.symbolic_values import NOTHING, SelfReference, Value
 from conclave.semantics.compiler.timed_steps import TimedSteps, UntimedCutOff
@@ -66,6 +68,7 @@ from conclave.semantics.compiler.typed_values import (
     constant,
     from_plain,
     truth,
+    typed_leaves,
 )
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
@@ -75,11 +78,20 @@ from conclave.semantics.results.model_properties import step_and_reachability_pr
 from conclave.semantics.traces.starved_timeouts import must_expire, timeout_runs
 from conclave.semantics.traces.step_properties import EveryStep
 from conclave.semantics.transitions.execution_log import RuleExecution
-from conclave.semantics.transitions.expr import Expr, Terms
+from conclave.semantics.transitions.expr import Expr, Sort, Terms
 from conclave.semantics.transitions.system import CutOffStep, Instance, LabelBlock, Predicate, TransitionSystem
 
 _MAX_POSSIBLE_ELEMENTS = 12
 """A set in which more elements than this can occur is assumed to contain any element."""
+
+SLOW_WORK = 200_000
+"""Once this much work is in sight, a few seconds, the properties and a sample of each rule are checked for mistakes."""
+
+_INSTANCE_WORK = 50
+"""The work on one instance of a short rule."""
+
+_SAMPLE_SIZE = 20
+_SAMPLE_WORK = 50_000
 
 _ATTEMPTS_PER_RULE = 3
 """How many instances of each rule are executed to collect mistakes."""
@@ -158,6 +170,7 @@ class Compiler:
         self.cells.meter = meter or Meter()
         self.cells.possible_bits = {cell: self.constants[cell] for cell in sparse_cells if cell in self.constants}
 
+        self._slow_at = self.cells.meter.work + SLOW_WORK if terms is None else math.inf
         self.mistakes: list[ModelMistake] | None = None
         """See ``Evaluator.mistakes``."""
         self.horizons: dict[Candidate, tuple[dict[Limit, Expr], Expr | None]] = {}
@@ -230,19 +243,29 @@ class Compiler:
         worklist = OrderedDict.fromkeys(range(len(candidates)))
         # Normalizing reads nearly every constant, so it is deferred.
         unfinished: OrderedDict[int, _Execution] = OrderedDict()
+        pruner = self._pruner(candidates)
         counts = Counter(candidate.rule for candidate in candidates)
         meter = self.cells.meter
         meter.waiting = lambda: (candidates[k].rule for k in worklist)
 
         while worklist or unfinished:
             check_deadlines()
+            if meter.work + _INSTANCE_WORK * len(worklist) > self._slow_at:
+                self._slow_at = math.inf
+                self._check_sample(candidates, properties)
+
             if worklist:
                 k, _ = worklist.popitem(last=False)
                 unfinished.pop(k, None)
                 meter.begin(candidates[k].rule)
                 if self._on_rule is not None:
                     self._on_rule(self.model.rules[candidates[k].rule], counts[candidates[k].rule])
-                execution, used = self._execute(candidates[k])
+                disabling = pruner.disabling_cells(k)
+                if disabling is None:
+                    execution, used = self._execute(candidates[k])
+                else:
+                    execution = None
+                    used = disabling
                 changed = None if execution is None else self._surely_changed(execution)
             else:
                 k, execution = unfinished.popitem(last=False)
@@ -264,6 +287,7 @@ class Compiler:
                 dependents[number].add(k)
             for number in changed:  # immediately, so that later candidates do not rely on them
                 self.constants.pop(number, None)
+                pruner.invalidate(number)
                 worklist.update(dict.fromkeys(sorted(dependents.pop(number, ()))))
 
         meter.begin(None)
@@ -322,10 +346,68 @@ class Compiler:
                     del possible[number]  # widening: a dense set is not worth further rounds
         return refuted
 
-    def all_mistakes(self, properties: list[Property]) -> list[ModelMistake]:
+    def _pruner(self, candidates: Sequence[Candidate]) -> Pruner:
+        @cache
+        def scratch() -> Compiler:
+            """Return a compiler with the same assumptions, so that the unknowns stay out of this one's caches."""
+            compiler = Compiler(with_own_warnings(self.model), self.terms.anew(), meter=self.cells.meter)
+            compiler.cells.constants = self.constants
+            compiler.cells.possible_bits = self.cells.possible_bits
+            return compiler
+
+        pruner = Pruner(lambda rule, prefix: scratch()._execute_group(rule, prefix))
+        if self._for_search:
+            for rule, numbered in groupby(enumerate(candidates), lambda pair: pair[1].rule):
+                if rule not in self._from_bags and rule not in self._from_sets:
+                    pruner.add_rule(rule, self.model.rules[rule], {k: candidate.arguments for k, candidate in numbered})
+        return pruner
+
+    def _execute_group(self, rule: int, prefix: tuple[int, ...]) -> set[int] | None:
+        """Execute a rule with unknowns for the leaves of its arguments after ``prefix``. See ``Pruner``."""
+        terms = self.terms
+        positions = count()
+        values = []
+        for parameter in self.model.rules[rule].parameters:
+            declared: Any = parameter.type.leaves
+            leaves = [
+                terms.int(prefix[k]) if k < len(prefix) else terms.cell(-3 - k, leaf.low, leaf.high, Sort.INT)
+                for leaf, k in zip(declared, positions, strict=False)
+            ]
+            values.append(Value(parameter.type, tuple(typed_leaves(terms, parameter.type, leaves))))
+        try:
+            context = self._execute_rule(Candidate(rule, ()), False, values).context
+        except ModelMistake:  # it may need a constant argument
+            return None
+
+        outcomes = context.enabled, context.error(), *context.horizon.values()
+        return context.used if all(outcome is terms.false for outcome in outcomes) else None
+
+    def _check_sample(self, candidates: Sequence[Candidate], properties: list[Property]) -> None:
+        """Raise a mistake that a few instances of each rule, or the properties, reveal.
+
+        ``all_mistakes`` assumes too few constants, and a sample too many. Only a mistake that both find counts.
+        """
+        suspects = Compiler(with_own_warnings(self.model)).all_mistakes(properties, _SAMPLE_WORK)
+        if not suspects:
+            return
+
+        by_rule = [list(instances) for _, instances in groupby(candidates, lambda candidate: candidate.rule)]
+        sample = [candidate for rule in by_rule for candidate in rule[:: len(rule) // _SAMPLE_SIZE + 1]]
+
+        compiler = Compiler(with_own_warnings(self.model), for_search=self._for_search)
+        compiler._slow_at = math.inf
+        for number in compiler.constants.keys() - self.constants.keys():
+            del compiler.constants[number]
+        try:
+            compiler.system(properties, sample)
+        except ModelMistake as mistake:
+            if any(mistake.position == suspect.position for suspect in suspects):
+                raise
+
+    def all_mistakes(self, properties: list[Property], max_work: float = math.inf) -> list[ModelMistake]:
         """Collect the mistakes of a model that failed to compile, also those after the first or in dead branches.
 
-        Only a few instances of each rule are executed.
+        Only a few instances of each rule are executed, and none after ``max_work``.
         """
         self.mistakes = []
         self.dead_counters = DeadCounters(self.model, self.cells)
@@ -343,7 +425,9 @@ class Compiler:
         with suppress(ModelMistake):  # invalid claims are reported when properties are selected
             attempts += [partial(self.predicate, *atom) for atom in temporal_predicates(self.model)]
 
-        for attempt in attempts:
+        meter = self.cells.meter
+        end = meter.work + max_work
+        for attempt in takewhile(lambda _: meter.work < end, attempts):
             try:
                 attempt()
             except ModelMistake as mistake:
@@ -632,18 +716,20 @@ class Compiler:
         may_shift = {variable.name for variable in model.counting} - model.networks.keys()
         return None if any(self.cells.cells[number].variable in may_shift for number in changed) else changed
 
-    def _execute_rule(self, candidate: Candidate, defer_range_checks: bool) -> _Execution:
+    def _execute_rule(self, candidate: Candidate, defer_range_checks: bool, values: Sequence[Value] = ()) -> _Execution:
         rule = self.model.rules[candidate.rule]
         context = Context(self.cells, writable=True, defer_range_checks=defer_range_checks)
         evaluator = self._evaluator(context)
         terms = self.terms
-        values = [constant(terms, a.type, a.value) for a in candidate.arguments]
+        is_group = bool(values)
+        values = values or [constant(terms, a.type, a.value) for a in candidate.arguments]
         message_code: Expr | None = None
         accesses: AccessLog = []
         try:
             if self._clocked is not None:
-                self._clocked.begin(context, rule, candidate.arguments)
-            partial_sends.begin_step(evaluator, rule, candidate.arguments)
+                self._clocked.begin(context, rule, None if is_group else candidate.arguments)
+            if not is_group:
+                partial_sends.begin_step(evaluator, rule, candidate.arguments)
             if rule.is_delivery_optional:
                 link = link_cells(self.model, self.cells, candidate)[candidate.slot or 0 :]
                 context.guard(context.current(link[0]))
@@ -684,8 +770,9 @@ class Compiler:
         except Disabled:  # disabled in every state, but earlier checks still count
             pass
         context.accesses = []
-        self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
-        if self._clocked is not None:
+        if not is_group:
+            self._step_logs[candidate] = _step_log(rule, candidate, context, accesses)
+        if self._clocked is not None and not is_group:
             self._clocked.end(context, rule, candidate.arguments, message_code, candidate)
         context.finish()
         evaluator.count_work()

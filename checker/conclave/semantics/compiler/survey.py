@@ -7,6 +7,7 @@ are therefore wrong, and nothing may search with them. A mistake that it finds i
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
@@ -55,6 +56,7 @@ class Survey(Compiler):
 
     def __init__(self, model: Model, observed: Observations) -> None:
         super().__init__(model, for_search=True)
+        self._slow_at = math.inf
         self._observed = observed
         self._turns = _FIRST_TURNS
         self._is_exact = False

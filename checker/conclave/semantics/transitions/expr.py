@@ -114,6 +114,10 @@ class Terms:
         self.false = self._make(Op.CONST, Sort.BOOL, (), 0, 0, 0)
         self.true = self._make(Op.CONST, Sort.BOOL, (), 1, 1, 1)
 
+    def anew(self) -> Terms:
+        """Return an empty factory that simplifies in the same way."""
+        return type(self)()
+
     def _make(
         self, op: Op, kind: Sort, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
     ) -> Expr:
