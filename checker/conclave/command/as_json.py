@@ -96,7 +96,7 @@ def _failed_proof_as_dict(proof: FailedProof) -> dict[str, Any]:
         "lines": [position_as_dict(position) for position, _ in example.lines],
         "after": example.after,
         "confirmed": example.is_confirmed,
-        "feature": [],  # a released key
+        "feature": example.feature,
     }
 
 

@@ -1,22 +1,30 @@
-"""A failed proof is shown as a step that Python confirms, from the smallest state that the lemmas allow."""
+"""A failed proof is shown as a step that Python confirms, and names what is impossible about its first state."""
 
 import importlib
 import json
+from collections import Counter
+from itertools import islice
 from random import Random
+from typing import Any
 
 import pytest
 
 from benchmarks.elections import DRAFTS
-from conclave import Election, Map, Param, Range, check, lemma, measure, rule, when
+from conclave import Election, Map, Param, Range, check, lemma, measure, rule, when, within
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.reports.run_page import run_report
 from conclave.command.show import show_run
 from conclave.engines.every_n.diagnosis.explanation import explain
+from conclave.engines.every_n.diagnosis.facts import parts_of
 from conclave.engines.every_n.invariants.goals import translate_goal
 from conclave.engines.every_n.invariants.proof import ProofGap
+from conclave.engines.every_n.invariants.structures import map_entries
 from conclave.engines.every_n.prover import InvariantProver
 from conclave.engines.every_n.translation.transitions import translate_rules
+from conclave.engines.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.model import Model
+from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.results.failed_proof import FailedProof
 from conclave.semantics.results.model_properties import state_properties
 from conclave.specs.election import uniqueness
@@ -63,7 +71,7 @@ class Stairs(Election):
 
 
 @pytest.mark.parametrize("seed", range(cases(12)))
-def test_the_state_is_the_one_that_the_lemma_fails_to_exclude(seed: int) -> None:
+def test_the_feature_is_what_the_lemma_lacks(seed: int) -> None:
     random = Random(seed)
     top = random.randint(3, 8)
     known = random.randint(2, top - 1)
@@ -71,6 +79,7 @@ def test_the_state_is_the_one_that_the_lemma_fails_to_exclude(seed: int) -> None
 
     assert proof.failures == (("the lemma alone", ("climb",)),)
     example = proof.example
+    assert example.feature == (f"stair[0] is {known - 1}", f"stair[1] is {known}")
     assert example.before == (("stair", f"0: {known - 1}, 1: {known}"),)
     assert example.after == (("stair", f"all {known}"),)
     executed = ["when(self.stair[i] < self.top)", "if self.stair[i] == 0:", "self.stair[i] += 1"]
@@ -79,13 +88,33 @@ def test_the_state_is_the_one_that_the_lemma_fails_to_exclude(seed: int) -> None
 
 @pytest.mark.middle
 @pytest.mark.parametrize("name", [draft.name for draft in DRAFTS])
-def test_python_confirms_the_step_of_a_draft(name: str) -> None:
+def test_no_random_run_of_a_draft_has_the_feature(name: str) -> None:
     model = getattr(importlib.import_module(f"benchmarks.elections.{name}"), name.title().replace("_", ""))()
     gap = None
     if name == "learners":  # only the detailed translation knows what its count of voters means
         rules = InvariantProver(model)._detailed.rules
         gap = ProofGap(rules.steps[0], translate_goal(rules.vocabulary, uniqueness), rules, ())
-    assert explained(model, gap).example.is_confirmed
+    example = explained(model, gap).example
+    assert example.is_confirmed
+    assert example.feature
+
+    small = with_size(model, InstanceSize(example.nodes))
+    facts = [f for part in parts_of(small, translate_rules(model)) for f in part.facts if str(f) in example.feature]
+    assert len(facts) == len(example.feature)
+    interpreter = Interpreter(small)
+    starts = list(small.initial_states())
+    true_facts = Counter[int]()
+    for random in map(Random, range(30)):
+        for state, _ in islice(random_run(interpreter, random.choice(starts), random, interpreter.perform), 20):
+            true_facts[sum(_is_true(fact, small, state) for fact in facts)] += 1
+    assert max(true_facts) < len(facts)
+
+
+def _is_true(fact: Any, model: Model, state: Any) -> bool:
+    entry = fact.part.entry
+    value = dict(zip(model.variables, state, strict=True))[entry.variable]
+    _, _, whole = list(map_entries(model.variables[entry.variable], value))[entry.index]
+    return bool(fact.part.read(whole) == fact.value)
 
 
 class Crowd(Election):
@@ -111,7 +140,7 @@ def test_the_terminal_the_report_and_json_show_the_step(capsys: pytest.CaptureFi
         assert "after, which violates uniqueness" in text
     data = json.loads(json.dumps(verdict_as_dict(run.verdict("uniqueness"))))
     assert data["failed_proof"]["failures"] == {"uniqueness": ["stand"]}
-    assert data["failed_proof"]["feature"] == []
+    assert data["failed_proof"]["feature"] == list(run.verdict("uniqueness").failed_proof.example.feature)
     assert data["trace"] is None
 
 
@@ -136,7 +165,7 @@ class Unsummed(Crowd):
 def test_a_step_that_only_the_formulas_have_is_not_confirmed() -> None:
     example = explained(Unsummed()).example
     assert not example.is_confirmed
-    assert example.after == ()
+    assert example.after == example.feature == ()
 
 
 class Ascent(Stairs):
@@ -160,6 +189,18 @@ class Ascent(Stairs):
 
 
 def test_a_lemma_of_a_termination_proof_is_explained() -> None:
-    proof = check(Ascent, engine="every-n", properties="termination").verdict("termination").failed_proof
+    verdict = check(Ascent, engine="every-n", properties="termination").verdict("termination")
+    proof = verdict.failed_proof
     assert proof is not None
-    assert proof.example.before == (("stair", "0: 0, 1: 1"),)
+    assert proof.example.feature == ("stair[1] is 1",)
+    assert json.loads(json.dumps(verdict_as_dict(verdict)))["failed_proof"]["feature"] == ["stair[1] is 1"]
+
+
+class Fenced(Stairs):
+    def climb(self, i: int) -> None:
+        within(self.stair[i] < 1)
+        super().climb(i)
+
+
+def test_a_state_beyond_a_bound_is_not_called_impossible() -> None:
+    assert explained(Fenced(top=5, known=3)).example.feature == ("stair[0] is 2", "stair[1] is 3")

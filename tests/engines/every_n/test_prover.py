@@ -202,7 +202,7 @@ def test_guessing_ends_at_its_limit_with_a_state_to_rule_out(monkeypatch: pytest
     prover = InvariantProver(ChangRoberts())
     gap = prover.prove(uniqueness)
     assert isinstance(gap, ProofGap)
-    assert explained(ChangRoberts(), gap).example.is_confirmed
+    assert explained(ChangRoberts(), gap).example.feature
 
 
 def test_a_proof_uses_the_stated_lemmas() -> None:

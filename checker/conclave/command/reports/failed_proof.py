@@ -3,6 +3,7 @@
 import textwrap
 from collections.abc import Iterator
 
+from conclave.base.numerals import plural
 from conclave.command.reports.markup import Markup, element, join
 from conclave.command.reports.page import paragraph
 from conclave.semantics.results.failed_proof import FailedProof, InductionStep, Rows
@@ -22,7 +23,8 @@ def failed_proof_text(proof: FailedProof, width: int) -> str:
     ]
     if example.after:
         blocks.append([_after_title(example), *_aligned(example.after)])
-    blocks.append([textwrap.fill(_advice(example), width)])
+    facts = [INDENT + fact for fact in example.feature]
+    blocks.append([textwrap.fill(_finding(example), width), *facts, textwrap.fill(_advice(example), width)])
     return "\n\n".join("\n".join(block) for block in blocks)
 
 
@@ -40,7 +42,7 @@ def failed_proof_markup(proof: FailedProof) -> Markup:
     ]
     if example.after:
         parts += [element("h3", _after_title(example)), _table(example.after, example.before)]
-    parts.append(paragraph(_advice(example), "reason"))
+    parts += [paragraph(_finding(example), "reason"), _code_list(example.feature), paragraph(_advice(example))]
     return join(parts)
 
 
@@ -61,13 +63,23 @@ def _after_title(example: InductionStep) -> str:
     return printable(f"after, which violates {example.claim}") if example.is_confirmed else "after"
 
 
+def _finding(example: InductionStep) -> str:
+    if not example.is_confirmed:
+        return "The model's own Python shows no violation in this step."
+    sample = f"a sample of {plural(example.samples, 'reachable state')} with n ≤ {example.sampled_nodes}"
+    if not example.feature:
+        return f"Conclave finds nothing impossible about the first state in {sample}."
+    return f"In {sample}, {'these facts are never true together' if example.feature[1:] else 'this is never true'}:"
+
+
 def _advice(example: InductionStep) -> str:
-    if example.is_confirmed:
-        return "If no run reaches the first state, say why in a @lemma."
-    return (
-        "The model's own Python shows no violation in this step. "
-        "The proof does not know the exact value of something in these lines: see conclave help what every-n lacks."
-    )
+    if not example.is_confirmed:
+        return (
+            "The proof does not know the exact value of something in these lines: see conclave help what every-n lacks."
+        )
+    if example.feature:
+        return "If no run gets there, say why in a @lemma."
+    return f"Check n={example.nodes} with --engine explorer. If no run gets there, say why in a @lemma."
 
 
 def _code(example: InductionStep) -> Rows:

@@ -1,4 +1,4 @@
-"""What the author is told about a failed proof: which steps fail, and a state from which one of them does."""
+"""What the author is told about a failed proof: where, from which state, and what is impossible about that state."""
 
 from dataclasses import dataclass
 
@@ -16,6 +16,8 @@ class InductionStep:
     lines: the lines of the model that the step executes, with their text.
     effects: what the step sends and changes.
     is_confirmed: the model's own Python takes the step and, if it can evaluate the claim, finds it violated.
+    feature: facts of the state before that no sampled state has together; empty if there are no few such facts.
+    samples: the number of reachable states that were compared, with up to ``sampled_nodes`` nodes.
     """
 
     claim: str
@@ -26,6 +28,9 @@ class InductionStep:
     effects: tuple[str, ...]
     after: Rows
     is_confirmed: bool
+    feature: tuple[str, ...]
+    samples: int
+    sampled_nodes: int
 
 
 @dataclass(frozen=True)

@@ -1,21 +1,24 @@
 """Turns the gap of a proof into a counterexample to induction, which the model's own Python replays.
 
-``explain`` tries instances of growing size until a step violates the property or a stated lemma. ``narrowing.py``
-chooses the smallest such state, and the interpreter takes the step from there, which gives the executed lines and the
-effects. The resulting ``FailedProof`` shows the variables that the violation depends on.
+``explain`` tries instances of growing size until a step violates the property or a stated lemma. ``plausible_state.py``
+chooses one such state, and the interpreter takes the step from there, which gives the executed lines and the effects.
+The resulting ``FailedProof`` shows the variables that the violation depends on. It also names a smallest set of facts
+that no sampled reachable state has together, since the missing lemma probably excludes these.
 """
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import combinations, product
+from itertools import product
 from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelFault, ModelMistake, Position, UsageError
-from conclave.engines.every_n.diagnosis.facts import Fact, TooLarge, parts_of, state_of, term_of, values_of
+from conclave.engines.every_n.diagnosis.facts import Fact, InTransit, TooLarge, parts_of, state_of, term_of, values_of
+from conclave.engines.every_n.diagnosis.features import Feature, ReachableFacts
 from conclave.engines.every_n.diagnosis.narrowing import Narrowing
+from conclave.engines.every_n.diagnosis.plausible_state import plausible_state
 from conclave.engines.every_n.guessing.instance import SamplingInstance
 from conclave.engines.every_n.invariants.goals import translate_goal, translate_lemmas
 from conclave.engines.every_n.invariants.lemma_selection import MAX_CASES
@@ -53,9 +56,10 @@ from conclave.semantics.traces.trace_text import (
 )
 
 MAX_NODES = 5
+MAX_FEATURE_SIZE = 4
 
-CHEAP_NODES = 3
-"""A larger instance is skipped if the lemmas expand to too many cases in it."""
+SAMPLED_NODES = 3
+"""A feature of a smaller instance must be absent here, too: much is impossible only because there are two nodes."""
 
 WINDOW = range(-1, InstanceSize.numbers + 1)
 """The values of unbounded numbers. The step may write one more than the state before it can hold."""
@@ -84,7 +88,7 @@ def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) ->
 
     for nodes in range(max(2, rules.vocabulary.min_nodes), MAX_NODES + 1):
         instance = SamplingInstance(rules, nodes, WINDOW) if rules.vocabulary.detail else SmallInstance(rules, nodes)
-        if nodes > CHEAP_NODES and sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
+        if nodes > SAMPLED_NODES and sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
             break
 
         gaps = [gap for gap in obligations if instance.may_violate(gap.step, gap.lemma, assumed)]
@@ -120,6 +124,10 @@ class _Example:
         self._nodes = nodes
         self._gap = gap
         self._small = small_model(model, nodes)
+        self._sampled = [_sampled_model(model, nodes)]
+        if nodes < SAMPLED_NODES:
+            with suppress(UsageError, ModelMistake):
+                self._sampled.append(_sampled_model(model, SAMPLED_NODES))
         roomy = with_size(model, InstanceSize(nodes, REPLAY_NUMBERS))
         self._model = absolute_model(resized(roomy, {LIFTED: REPLAY_NUMBERS}))
         self._arguments = gap.step.parameters
@@ -130,14 +138,18 @@ class _Example:
             return None
         query = Narrowing(solver)
         query.prefer(list(self._exact_voter_tests()))
-        query.prefer(list(self._distinct_nodes()))
-        facts = query.smallest_state(list(parts_of(self._small, self._rules)))
+        parts = list(parts_of(self._small, self._rules))
+        reachable = ReachableFacts(self._sampled)
+        facts = plausible_state(query, parts, reachable, self._roles())
         step = None if facts is None else self._step(query)
         if facts is None or step is None:
             return None
 
         taken = self._replay(state_of(self._small, facts), step)
-        shown = self._shown(self._variables_read(query), facts, taken)
+        is_confirmed = taken.state is not None and self._may_be_false(claim, taken.state)
+        read = self._variables_read(query)
+        feature = _smallest_feature(reachable, facts, read) if is_confirmed else ()
+        shown = self._shown(read, facts, taken) | {fact.part.entry.variable for fact in feature}
         changes = [f"{c.place}: {c.before} → {c.after}" for c in taken.changes if c.variable in shown]
         return InductionStep(
             claim=claim.title,
@@ -147,7 +159,10 @@ class _Example:
             lines=tuple(_lines(self._model, taken)),
             effects=(*(format_send(self._model, message) for message in taken.sent), *changes),
             after=() if taken.state is None else tuple(_rows(self._model, taken.state, shown)),
-            is_confirmed=taken.state is not None and self._may_be_false(claim, taken.state),
+            is_confirmed=is_confirmed,
+            feature=tuple(map(str, feature)),
+            samples=len(reachable),
+            sampled_nodes=self._sampled[-1].parameters["n"],
         )
 
     def _exact_voter_tests(self) -> Iterator[Term]:
@@ -157,11 +172,10 @@ class _Example:
             condition = z3.substitute(test.condition, (test.total, total))
             yield test.outcome == z3.substitute(condition, (N, z3.IntVal(self._nodes)))
 
-    def _distinct_nodes(self) -> Iterator[Term]:
-        """Yield that the nodes of the step differ, since a message from a node to itself is seldom the point."""
+    def _roles(self) -> list[Term]:
         vocabulary = self._rules.vocabulary
-        nodes = [argument for argument in self._arguments if vocabulary.kind_of(argument) is vocabulary.node_kind]
-        return (a != b for a, b in combinations(nodes, 2))
+        constants = [*self._arguments, *(variable for variable, _ in self._gap.lemma.variables)]
+        return [constant for constant in constants if vocabulary.kind_of(constant) is vocabulary.node_kind]
 
     def _rule(self, model: Model) -> Rule:
         return next(rule for rule in model.rules if rule.name == self._gap.step.name)
@@ -207,7 +221,7 @@ class _Example:
 
     def _shown(self, read: set[str], facts: Sequence[Fact], taken: TraceStep) -> set[str]:
         """Leave out the budgets of faults, and those variables of the environment that show no fault."""
-        unusual = {fact.part.entry.variable for fact in facts if fact is not fact.part.facts[0]}
+        unusual = {fact.part.entry.variable for fact in facts if not _is_initial(fact)}
         unusual |= {change.variable for change in taken.changes}
         return read - budget_names(self._model) - (environment_names(self._model) - unusual)
 
@@ -229,8 +243,28 @@ def small_model(model: Model, nodes: int) -> Model:
     return absolute_model(with_size(model, InstanceSize(nodes)), COUNTER_VALUES)
 
 
+def _sampled_model(model: Model, nodes: int) -> Model:
+    """Return a small model that ignores ``within``, as a proof does."""
+    return resized(small_model(model, nodes), {LIFTED: COUNTER_VALUES})
+
+
+def _is_initial(fact: Fact) -> bool:
+    return fact is fact.part.facts[0]
+
+
 def _with_first(message: Any, link: tuple[Any, ...]) -> tuple[Any, ...]:
     return tuple(sorted(link, key=lambda other: other != message))
+
+
+def _smallest_feature(reachable: ReachableFacts, facts: Sequence[Fact], read: Collection[str]) -> Feature:
+    """Prefer facts that the violation depends on, and among them those that a run must have brought about."""
+
+    def rank(fact: Fact) -> tuple[bool, bool, bool]:
+        is_absent_message = isinstance(fact.part, InTransit) and not fact.value
+        return is_absent_message, fact.part.entry.variable not in read, _is_initial(fact)
+
+    ranked = sorted(facts, key=rank)
+    return next((found for size in range(1, MAX_FEATURE_SIZE + 1) for found in reachable.features(ranked, size)), ())
 
 
 def _rows(model: Model, state: State, shown: Collection[str]) -> Iterator[tuple[str, str]]:

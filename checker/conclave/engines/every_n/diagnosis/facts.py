@@ -1,4 +1,4 @@
-"""The state of a small instance as facts, each of which can be stated to Z3 and written into a state.
+"""The state of a small instance as facts, each of which can be stated to Z3, tested in a state, and printed.
 
 Each entry of a variable is split into *parts*: a field of a record, a possible member of a set, a possible message on a
 link, or else the whole entry. A ``Fact`` gives one part one value, so a state is one fact for each part. ``parts_of``
@@ -25,6 +25,7 @@ from conclave.language.data import types
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
+from conclave.semantics.traces.trace_text import format_value
 
 MAX_COPIES = 2
 """A state has at most this many copies of a message."""
@@ -39,12 +40,20 @@ class TooLarge(Exception):
 
 @dataclass(frozen=True, eq=False)
 class Entry:
-    """An entry of a variable's nested maps, or the variable itself if it is no map."""
+    """The ``index``-th entry of a variable's nested maps, or the variable itself if it is no map.
+
+    ``keys`` are the keys as terms, and ``labels`` as text.
+    """
 
     variable: str
+    index: int
     keys: Sequence[Term]
+    labels: tuple[str, ...]
     type: Any
     initial: Plain
+
+    def __str__(self) -> str:
+        return self.variable + "".join(f"[{label}]" for label in self.labels)
 
 
 @dataclass(frozen=True, eq=False)
@@ -52,6 +61,9 @@ class Fact:
     part: Part
     value: Plain
     formula: Term
+
+    def __str__(self) -> str:
+        return self.part.describe(self.value)
 
 
 @dataclass(frozen=True, eq=False)
@@ -86,6 +98,9 @@ class Part:
     def write(self, whole: Plain, value: Plain) -> Plain:
         return value
 
+    def describe(self, value: Plain) -> str:
+        return f"{self.entry} is {self.type.show(value)}"
+
 
 @dataclass(frozen=True, eq=False)
 class Field(Part):
@@ -96,6 +111,10 @@ class Field(Part):
 
     def write(self, whole: Plain, value: Plain) -> Plain:
         return (*whole[: self.position], value, *whole[self.position + 1 :])
+
+    def describe(self, value: Plain) -> str:
+        name, _ = self.entry.type.fields[self.position]
+        return f"{self.entry}.{name} is {self.type.show(value)}"
 
 
 @dataclass(frozen=True, eq=False)
@@ -126,12 +145,20 @@ class Member(Part):
     def write(self, whole: Plain, value: Plain) -> Plain:
         return whole | {self.element} if value else whole - {self.element}
 
+    def describe(self, value: Plain) -> str:
+        return f"{self.type.show(self.element)} is {'in' if value else 'not in'} {self.entry}"
+
 
 class InTransit(Member):
     """How often the message ``element`` is on a link."""
 
     def write(self, whole: Plain, value: Plain) -> Plain:
         return (*whole, *[self.element] * value)
+
+    def describe(self, value: Plain) -> str:
+        source, target = self.entry.labels
+        how = ("not in transit", "in transit", "in transit twice")[value]
+        return f"{format_value(self.type, self.element)} is {how} from {source} to {target} on {self.entry.variable}"
 
 
 def parts_of(model: Model, rules: TranslatedRules) -> Iterator[Part]:
@@ -141,10 +168,11 @@ def parts_of(model: Model, rules: TranslatedRules) -> Iterator[Part]:
         if name not in mutable:
             continue
         leaves = rules.vocabulary.variable_of(mutable[name]).leaves
-        for numbers, entry_type, initial in map_entries(typ, start):
+        labels = labels_of(typ)
+        for index, (numbers, entry_type, initial) in enumerate(map_entries(typ, start)):
             check_deadlines()
             keys = list(map(term_of, leaves[0].keys, numbers))
-            yield from _split(Entry(name, keys, entry_type, initial), leaves)
+            yield from _split(Entry(name, index, keys, labels[index], entry_type, initial), leaves)
 
 
 def _split(entry: Entry, leaves: Sequence[Leaf]) -> Iterator[Part]:
@@ -192,6 +220,12 @@ def term_of(kind: ScalarKind, number: Any) -> Term:
 
 def _holds(leaves: Sequence[Leaf], keys: Sequence[Term], numbers: Sequence[Any]) -> Term:
     return and_(*(leaf(*keys) == term_of(leaf.value, number) for leaf, number in zip(leaves, numbers, strict=True)))
+
+
+def labels_of(typ: Any) -> list[tuple[str, ...]]:
+    if not is_map(typ):
+        return [()]
+    return [(typ.domain.show(key), *rest) for key in typ.keys for rest in labels_of(typ.element_type)]
 
 
 def _nested(typ: Any, entries: Iterator[Plain]) -> Plain:

@@ -1,6 +1,7 @@
 """Chooses the smallest among the states that satisfy a query: the one that keeps initial values where it can."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 import z3
@@ -42,9 +43,22 @@ class Narrowing:
         """Add the first possible option, and return its index. One must be true of the present solution."""
         return next(k for k, option in enumerate(options) if self.require(option))
 
+    @contextmanager
+    def tentatively(self) -> Iterator[None]:
+        """Remove at the end of the block what it has added."""
+        self._solver.push()
+        yield
+        self._solver.pop()
+
     def smallest_state(self, parts: Sequence[Part]) -> list[Fact] | None:
         """Narrow the query to one state and return its facts, or None if the types of the instance allow none."""
-        if not self.require(and_(*(or_(*(fact.formula for fact in part.facts)) for part in parts))):
-            return None
+        return self.choose_facts(parts) if self.require_state(parts) else None
+
+    def require_state(self, parts: Sequence[Part]) -> bool:
+        """Narrow the query to the states that the types of the instance allow, and return whether there is one."""
+        return self.require(and_(*(or_(*(fact.formula for fact in part.facts)) for part in parts)))
+
+    def choose_facts(self, parts: Sequence[Part]) -> list[Fact]:
+        """Add and return the first possible fact of each part. ``require_state`` must have succeeded."""
         self.prefer([part.facts[0].formula for part in parts])
         return [part.facts[self.choose([fact.formula for fact in part.facts])] for part in parts]
