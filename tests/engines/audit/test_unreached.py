@@ -49,18 +49,18 @@ class Vote(Crashes):
         when(not self.asked[i])
         self.asked[i] = True
         if self.pre_vote and not self.leads[i]:
-            self.net.send(i, (i + 1) % self.n, Kind.PRE_VOTE)  # dead
+            self.net.send(i, (i + 1) % self.n, Kind.PRE_VOTE)
         elif not self.alive[(i + 1) % self.n]:
-            self.asked[i] = False  # dead
+            self.asked[i] = False
         elif i > 5:
-            self.leads[i] = False  # dead
+            self.leads[i] = False
         else:
             self.net.send(i, (i + 1) % self.n, Kind.ASK)
 
     @receive(net)
     def on_message(self, i, sender, kind):
         if kind == Kind.PRE_VOTE:
-            self.net.send(i, sender, Kind.ASK)  # dead
+            self.net.send(i, sender, Kind.ASK)
         elif kind == Kind.GRANT:
             self.leads[i] = True  # dead
         elif self.term[sender] > self.term[i]:
@@ -79,16 +79,12 @@ class Vote(Crashes):
 """
 
 
-def test_dead_lines_are_named_with_those_that_parameters_switch_off(tmp_path):
+def test_dead_lines_are_named_but_not_those_that_parameters_switch_off(tmp_path):
     run, named, dead = checked(tmp_path, VOTE, n=2)
     assert named == dead
-    assert "lines that no reachable step ran, and so not checked: draft.py:23, 25, 27, 34, 36, 38-41, 45" in run.remarks
+    assert "lines that no reachable step ran, and so not checked: draft.py:36, 38-41, 45" in run.remarks
     as_json = json.loads(json.dumps(run_as_dict(run)))["unreached"]
-    assert [(lines["first"], lines["last"]) for lines in as_json] == [
-        *((k, k) for k in (23, 25, 27, 34, 36)),
-        (38, 41),
-        (45, 45),
-    ]
+    assert [(lines["first"], lines["last"]) for lines in as_json] == [(36, 36), (38, 41), (45, 45)]
     assert run_report(run).count('class="code-line unreached"') == len(dead)
 
 

@@ -7,7 +7,9 @@ from hypothesis import given
 
 from conclave import check
 from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
+from conclave.systems.actors.unreached import unreached_lines
 from tests.generation.drawing import seeded, strategy_of
+from tests.random_cases import large
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -73,32 +75,57 @@ def branching_actor(random):
 @seeded(3, full=12)
 @given(source=strategy_of(branching_actor))
 def test_random_branches_are_reported_exactly(tmp_path, source):
-    without_code = {number for number, line in enumerate(source.splitlines(), 1) if "else:" in line}
-    assert lines_in(checked(tmp_path, source).unreached) - without_code == marked(source) - without_code
+    assert lines_in(checked(tmp_path, source).unreached) == marked(source)
 
 
 SWITCHES = """\
 from conclave import Actor, Param, invariant
 
+DEBUG = False
+
 class Node(Actor):
     claims = ()
     careful = Param(False)
+    retries = Param(0, least=0)
 
     def on_start(self):
-        self.votes = 0
+        self.is_quick = not self.careful
+        self.recovering, self.votes = False, 0
+        if "vote" in self.disk:
+            self.votes = 1
+        self.disk["vote"] = 0
         self.send(1 - self.me, "hello")
-        if self.careful:
-            self.probe()  # careful
+        for _ in range(self.retries):
+            self.send(1 - self.me, "again")
+        if DEBUG:
+            print("started")
+        if self.is_quick:
+            return
+        self.probe()
 
     def on_restart(self):
-        self.on_start()  # restarts
+        self.on_start()
+        self.recovering = True
 
     def probe(self):
-        self.send(1 - self.me, "probe")  # careful
+        self.send(1 - self.me, "probe")
+        self.set_timer("probe")
+
+    def on_timeout(self, timer):
+        self.votes = 1
 
     def on_message(self, sender, message):
+        self.votes = min(self.votes, 2)
+        if self.recovering:
+            self.recovering = False
+        if self.suspects(sender):
+            self.votes = 0
         if message == "probe":
-            self.votes = 2  # careful
+            self.votes = 2
+        elif message not in ("hello", "again"):
+            raise ValueError(message)
+        if self.careful and self.votes == 7:
+            self.votes = 0  # careful
         if self.votes > self.n:
             self.win()  # !
 
@@ -107,12 +134,12 @@ class Node(Actor):
         self.leader = self.me  # !
         self.send(0, "won")  # !
 
-    def __repr__(self):
-        return "node"
+    def is_fine(self):
+        return self.votes <= self.n
 
     @invariant
     def fine(actors):
-        return all(actor.votes <= 2 for actor in actors)
+        return all(actor.is_fine() for actor in actors)
 
 class Variant(Node):
     def probe(self):
@@ -120,16 +147,11 @@ class Variant(Node):
 """
 
 
-@pytest.mark.parametrize(
-    ("options", "idle"),
-    [
-        ({}, ["# careful", "# restarts"]),
-        ({"careful": True}, ["# restarts"]),
-        ({"crashes": 1, "restarts": 1}, ["# careful"]),
-    ],
-)
-def test_the_lines_that_a_configuration_never_runs_are_reported(tmp_path, options, idle):
-    assert lines_in(checked(tmp_path, SWITCHES, ":Node", **options).unreached) == marked(SWITCHES, *idle)
+@pytest.mark.parametrize("careful", [False, True])
+@pytest.mark.parametrize("faults", [{}, large({"retries": 1}), large({"crashes": 1}), {"crashes": 1, "restarts": 1}])
+def test_code_that_the_configuration_excludes_is_not_reported(tmp_path, careful, faults):
+    run = checked(tmp_path, SWITCHES, ":Node", careful=careful, **faults)
+    assert lines_in(run.unreached) == marked(SWITCHES, *["# careful"] * careful)
 
 
 @pytest.mark.middle
@@ -139,13 +161,14 @@ def test_nothing_is_reported_of_inherited_code_or_after_a_partial_search(tmp_pat
 
 
 def test_a_step_that_no_run_takes_does_not_count(tmp_path):
-    run = checked(tmp_path, SWITCHES, ":Node")
+    source = SWITCHES.replace('message == "probe":', 'message == "forged":').replace("votes = 2", "votes = 2  # !")
+    run = checked(tmp_path, source, ":Node")
     behavior = run.model._tables.behavior
     [outcome] = behavior.step(
-        run.model._tables.numbering.states[-1], ActorEvent(EventKind.MESSAGE, InternedMessage("probe"))
+        run.model._tables.numbering.states[-1], ActorEvent(EventKind.MESSAGE, InternedMessage("forged"))
     ).outcomes
     assert outcome.lines
-    assert lines_in(behavior.tracer.unreached()) == marked(SWITCHES, "# careful", "# restarts")
+    assert lines_in(unreached_lines(behavior, has_faults=False)) == marked(source)
 
 
 @pytest.mark.middle
@@ -166,11 +189,11 @@ class Node(Actor):
     async def run(self):
         try:
             value = await self.request(self.store, "read", timeout=1)
-        except TimeoutError:  # losses
-            value = 0  # losses
+        except TimeoutError:
+            value = 0
         self.value = value
         await self.receive()
         self.leader = self.me  # !
 """
-    assert lines_in(checked(tmp_path, source).unreached) == marked(source, "# losses")
-    assert lines_in(checked(tmp_path, source, losses=1).unreached) == marked(source)
+    for losses in (0, 1):
+        assert lines_in(checked(tmp_path, source, losses=losses).unreached) == marked(source)

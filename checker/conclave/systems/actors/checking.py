@@ -28,6 +28,7 @@ from conclave.semantics.requests.checker import Checker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, POR, SIMULATE
+from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace import Trace
 from conclave.systems.actors.actor import overrides
@@ -42,6 +43,7 @@ from conclave.systems.actors.process import REQUEST_NUMBERS
 from conclave.systems.actors.replay import confirm
 from conclave.systems.actors.tables import TABLES
 from conclave.systems.actors.timelock import withhold_if_time_stops, withholding_untested_results
+from conclave.systems.actors.unreached import unreached_lines
 
 _MODEL_ONLY_FEATURES = {
     "every-n": "can be proved for every number of nodes",
@@ -184,7 +186,8 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
         warn(model, warning)
 
     if engine == EXPLORER and result.is_complete:
-        result = replace(result, unreached=behavior.tracer.unreached())
+        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
+        result = replace(result, unreached=unreached_lines(behavior, has_faults))
 
     for message in model._tables.numbering.messages:
         behavior.portability.check("send", [0, message.value])

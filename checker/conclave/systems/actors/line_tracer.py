@@ -6,16 +6,12 @@ once the search looks it up. A fully covered function is no longer traced.
 
 import inspect
 import sys
-from collections.abc import Callable, Iterable, Iterator
-from itertools import groupby
+from collections.abc import Callable, Iterable
 from types import CodeType, FrameType
 from typing import Any, TypeVar
 
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES, own_members
-from conclave.language.classes.marks import MARK_KINDS
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
-from conclave.semantics.results.coverage import UnreachedLines
-from conclave.systems.actors.predicates import PREDICATES
 
 T = TypeVar("T")
 SourceLine = tuple[str, int]
@@ -39,13 +35,6 @@ def lines_of(code: CodeType) -> set[int]:
     return {line for _, _, line in code.co_lines() if line}.union(*inner)
 
 
-def _is_observer(function: Any) -> bool:
-    """Return whether a method is no part of a step, such as an invariant or ``__repr__``."""
-    name = function.__name__
-    is_special = name.startswith("__") and name != "__init__"
-    return is_special or name in (*PREDICATES, "state") or any(hasattr(function, mark) for mark in MARK_KINDS)
-
-
 class LineTracer:
     """Collects the lines that steps run in some classes."""
 
@@ -53,8 +42,11 @@ class LineTracer:
         self.reached: set[SourceLine] = set()
         self.is_complete = True
         """False if a step ran that could not be traced."""
-        self._functions = [function for cls in classes for function in user_functions(cls)]
-        self._files = {function.__code__.co_filename for function in self._functions}
+        self.has_restarts = False
+        """Whether any reachable step is a restart."""
+        self.has_suspicions = False
+        """Whether any reachable step has a suspicion."""
+        self._files = {function.__code__.co_filename for cls in classes for function in user_functions(cls)}
         self._codes: list[CodeType] = []
         self._pending: dict[int, set[SourceLine]] = {}
         """The unreached lines of each code object, by ``id``. ``_codes`` keeps the objects alive."""
@@ -84,21 +76,6 @@ class LineTracer:
             self.reached.update(lines)
             for pending in filter(None, self._pending.values()):
                 pending.difference_update(lines)
-
-    def unreached(self) -> tuple[UnreachedLines, ...]:
-        """Return the lines that no reachable step has run. This is meaningful only after a complete search."""
-        if not self.is_complete:
-            return ()
-        codes = {function.__code__ for function in self._functions if not _is_observer(function)}
-        return tuple(sorted(lines for code in codes for lines in self._unreached_in(code)))
-
-    def _unreached_in(self, code: CodeType) -> Iterator[UnreachedLines]:
-        file = code.co_filename
-        body = sorted(lines_of(code) - {code.co_firstlineno})
-        for is_reached, group in groupby(body, key=lambda line: (file, line) in self.reached):
-            if not is_reached:
-                lines = list(group)
-                yield UnreachedLines(file, lines[0], lines[-1])
 
     def _on_call(self, frame: FrameType, event: str, argument: Any) -> Any:
         code = frame.f_code

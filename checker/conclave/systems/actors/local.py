@@ -326,6 +326,12 @@ class Behavior:
             self._checked_at = self.work
             self.shared.check()
 
+    def note_reachable(self, local: LocalState, outcome: MoveOutcome) -> None:
+        if outcome.move is not None:
+            self.tracer.count(outcome.lines)
+            self.tracer.has_restarts |= outcome.move.event.kind is EventKind.START and local.parent is not None
+            self.tracer.has_suspicions |= bool(outcome.move.event.unreachable)
+
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure = None

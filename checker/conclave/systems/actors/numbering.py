@@ -141,7 +141,7 @@ class Numbering:
         if has_variants or first.after is None or not self._is_silent(unstarted, first):
             self._need_outcomes(LookupKind.START, 1)
             return self._add_state(unstarted)
-        self.behavior.tracer.count(first.lines)
+        self.behavior.note_reachable(unstarted, first)
         return self._add_state(first.after)
 
     def _is_silent(self, unstarted: LocalState, start: MoveOutcome) -> bool:

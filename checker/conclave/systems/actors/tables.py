@@ -152,7 +152,7 @@ class Tables(Constants):
         row = [0] * len(self.steps.widths)
         local, outcome = self.outcome(key)
         if outcome is not None:
-            self.behavior.tracer.count(outcome.lines)
+            self.behavior.note_reachable(local, outcome)
             if outcome.failure is not None:
                 raise outcome.failure
 
