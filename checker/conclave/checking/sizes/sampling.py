@@ -29,6 +29,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of
 from conclave.semantics.compiler.checks import may_interpret_first
+from conclave.semantics.compiler.size_limits import has_many_cells
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.interpreter.swarm import random_run, run_without_faults
@@ -43,6 +44,8 @@ _BRIEF_RUN_LENGTH = 20
 """The explorer samples briefly, since an overflow costs it only a compilation, and ``bdd`` its slowest encoding."""
 _TIMED_RUN_LENGTH = 150
 """Enough for an election among five nodes and ten heartbeats with their replies."""
+_MAX_TIMED_NODES = 16
+"""With more, such a run is too short to tell anything, and so slow that it delays the refusal of a hopeless model."""
 _MAX_BACKLOG = 32
 """Enough for an election timeout of twenty heartbeats."""
 _GROWING_RUN_LENGTH = 400
@@ -55,7 +58,7 @@ _MAX_SIZE = 16
 def with_room_for_nodes(model: Model) -> Model:
     """Guess quickly which sizes grow with n: an ``int`` that holds a node, and a list in a message."""
     nodes = model.parameters.get("n")
-    if type(nodes) is not int or nodes <= INITIAL_SIZE:
+    if type(nodes) is not int or nodes <= INITIAL_SIZE or has_many_cells(model):
         return model
 
     in_messages = tuple(f"{name}[]" for name in fifo_networks(model))
@@ -73,6 +76,8 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
     """
     clock = timing_of(model)
     if not clock.links or not any(map(model.parameters.get, (SLOW_LINKS, "pauses"))) or not may_interpret_first(model):
+        return {}
+    if any(network.node.size > _MAX_TIMED_NODES for network in model.networks.values()):
         return {}
 
     stall = clock.longest_stall + clock.latency

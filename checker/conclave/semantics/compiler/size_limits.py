@@ -72,7 +72,7 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
         yield
         return
 
-    if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
+    if has_many_cells(model):
         _check_estimate(model, trial, _ESTIMATES[0])
     estimates = [*_ESTIMATES]
 
@@ -87,6 +87,11 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
     total = Meter(estimates[0].start, review)
     with metered(total):
         yield
+
+
+def has_many_cells(model: Model) -> bool:
+    """Return whether a state is so large that nothing should be executed before ``compile_limits`` has had its say."""
+    return sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS
 
 
 def initial_candidates(model: Model) -> "Candidates | None":
