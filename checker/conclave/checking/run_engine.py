@@ -8,6 +8,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
+from conclave.checking.hints.replaced_faults import faults_without_super
 from conclave.checking.plan import follow_plan
 from conclave.checking.scopes.easier import EasierScopes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -38,7 +39,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     check = EasierScopes(request, name, plan, dispatch).check if request.is_single else partial(plan, request, dispatch)
     result = call_on_large_stack(check)
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
-    return replace(result, unchecked=_unchecked(request, result), warnings=warnings)
+    lints = [note for note in faults_without_super(request.model) if note not in result.notes]
+    return replace(result, notes=(*lints, *result.notes), unchecked=_unchecked(request, result), warnings=warnings)
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:

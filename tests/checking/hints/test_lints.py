@@ -150,6 +150,35 @@ def test_the_suggested_parameter_ranges_over_all_nodes(others: list[str], actor:
     assert all(note.startswith("assumed: light ") for note in check_with(suggested, [actor, *others]).notes)
 
 
+class TooLate(Lowest):
+    def follow(self, i: int) -> None:
+        self.leader[i] = 0
+        when(self.leader[i] is None)
+
+
+@pytest.mark.filterwarnings("ignore:the model has only one state")
+def test_a_guard_after_an_assignment_that_it_reads() -> None:
+    (note,) = [note for note in check(TooLate, n=2).notes if "write it first" in note]
+    assert note.startswith("follow is never enabled: when(...) in line ") and "self.leader after the step" in note
+
+
+class Undying(Lowest):
+    def crash(self, i: int) -> None:
+        self.leader[i] = None
+
+
+class Forgetful(Lowest):
+    def crash(self, i: int) -> None:
+        super().crash(i)
+        self.leader[i] = None
+
+
+@pytest.mark.filterwarnings("ignore:crash replaces the step")
+def test_a_crash_that_takes_no_node_down() -> None:
+    assert any("crash does not call super().crash(...)" in note for note in notes(Undying, crashes=1))
+    assert notes(Forgetful, crashes=1) == []
+
+
 def test_names_that_mean_something_already() -> None:
     class Born(Lowest):
         alive = Map(Election.Node, Bool)

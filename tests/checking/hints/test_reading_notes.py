@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import Model, check
+from conclave.checking.hints.lints import reading_notes
 from conclave.command.reports.run_page import run_report
 from conclave.command.show import show_run
 from tests.language.own_names import derive
@@ -26,6 +27,21 @@ def test_initial_states_are_counted_and_among_is_explained(declaration, initial,
     for text in (capsys.readouterr().out, run_report(run)):
         assert (f"{initial} initial states" in text) == (initial > 1)
         assert ("all keys of vote start with the same value" in text) == is_noted
+
+
+@pytest.mark.parametrize(("guard", "is_noted"), [("self.level[0] < self.slips", True), ("self.slips != 0", False)])
+def test_a_parameter_that_bounds_a_fault_besides_is_noted(guard, is_noted):
+    body = f"""
+    slips = Param(1)
+    @fault
+    def slip(self):
+        self.level[0] = 0
+    @rule
+    def climb(self):
+        when({guard})
+        self.level[0] = 1
+"""
+    assert bool(reading_notes(derive(Model, body)())) == is_noted
 
 
 def test_report_does_not_describe_a_model_with_the_docstring_of_its_base():

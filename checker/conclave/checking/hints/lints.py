@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.errors import ModelFault
 from conclave.engines.search.exploration import Exploration
+from conclave.language.classes.bytecode import functions_of, is_user_class, uses_in
 from conclave.language.classes.marks import mark_of
 from conclave.language.data.domains import Among, Map
 from conclave.language.data.expressions import evaluate
@@ -50,6 +51,11 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
             "waits for, not if (see conclave help guards)"
         )
 
+    if exploration.is_complete:
+        disabled = [rules[stat.name] for stat in rule_stats if stat.name in rules and stat.enabled == 0]
+        for rule in disabled:
+            yield from (f"{rule.name} is never enabled: {why}" for why in _late_guard(rule))
+
     yield from vacuous_invariants(exploration)
     actorless = [rule for rule in rules.values() if _lacks_actor(rule, type(exploration.model))]
     yield from _steps_of_crashed_nodes(actorless, exploration)
@@ -74,6 +80,31 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
             if outcome.state == state and not outcome.sent:  # a message may get lost
                 names.add(outcome.step.rule)
     return [rule.name for rule in rules if rule.name in names]
+
+
+def _late_guard(rule: Rule) -> Iterator[str]:
+    """Describe the first guard that reads a variable which the rule has already assigned, if there is one."""
+    if rule.function is None or rule.function.__module__.startswith("conclave."):
+        return
+
+    source = source_of(rule.function)
+    changed: set[str] = set()
+    for statement in source.body:
+        match statement:
+            case ast.Expr(value=ast.Call(func=ast.Name("when"))):
+                if read := sorted(changed & _self_attributes(statement, source.parameters[0])):
+                    line = source.position(statement).line
+                    yield f"when(...) in line {line} reads self.{read[0]} after the step has changed it; write it first"
+                    return
+            case ast.Assign(targets=targets):
+                changed.update(name for target in targets for name in _self_attributes(target, source.parameters[0]))
+            case ast.AugAssign(target=target):
+                changed |= _self_attributes(target, source.parameters[0])
+
+
+def _self_attributes(tree: ast.AST, self_name: str) -> set[str]:
+    attributes = (node for node in ast.walk(tree) if isinstance(node, ast.Attribute))
+    return {node.attr for node in attributes if isinstance(node.value, ast.Name) and node.value.id == self_name}
 
 
 def _lacks_actor(rule: Rule, model_class: type[Model]) -> bool:
@@ -198,7 +229,12 @@ def _describe(condition: ast.expr) -> str:
     return ast.unparse(condition)
 
 
-def reading_notes(model: Model) -> Iterator[str]:
+def reading_notes(model: Model) -> list[str]:
+    """Return a note for each declaration that may not mean what its author expects."""
+    return [*_one_value_for_all_keys(model), *_accidental_fault_bounds(model)]
+
+
+def _one_value_for_all_keys(model: Model) -> Iterator[str]:
     """Note an ``Among`` as the initial value of a map: unlike ``Anything``, it chooses once for all keys."""
     for name, declaration in model.declared_variables.items():
         map_type = model.variables[name]
@@ -213,4 +249,20 @@ def reading_notes(model: Model) -> Iterator[str]:
             yield (
                 f"all keys of {name} start with the same value, since Among chooses once for the whole Map; to choose "
                 "for each key, write Map(keys, Var(values, initial=Among([...])))"
+            )
+
+
+def _accidental_fault_bounds(model: Model) -> Iterator[str]:
+    """Note a parameter that bounds a fault because of its name, while the model uses it for something else."""
+    user_classes = [base for base in type(model).__mro__ if is_user_class(base)]
+    for rule in model.rules:
+        if rule.counter is None or not any(rule.bound in vars(base) for base in user_classes):
+            continue
+
+        uses = [use for function in functions_of(user_classes) for use in uses_in(function)]
+        uses_counter = any(use.name == rule.counter for use in uses)
+        if not uses_counter and any(use.name == rule.bound and not use.is_switch for use in uses):
+            yield (
+                f"the parameter {rule.bound} also bounds how often the fault {rule.name} happens in a run; "
+                "rename one of them if it should not"
             )

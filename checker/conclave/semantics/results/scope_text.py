@@ -5,6 +5,7 @@ the parameters of the model. A parameter is described as a budget of faults only
 model may have replaced the rule, or use the name for something else.
 """
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import NamedTuple
@@ -145,11 +146,7 @@ def _fault_phrases(model: Model) -> list[str]:
     if model.parameters.get("links") is Topology.ANY:
         phrases.append("any links permanently broken")
 
-    custom = [
-        rule.name
-        for rule in model.rules
-        if rule.kind is RuleKind.FAULT and not (rule.expiry or belongs_to_environment(rule)) and has_budget(model, rule)
-    ]
+    custom = [rule.name for rule in _own_faults(model) if has_budget(model, rule)]
     if custom:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
 
@@ -158,6 +155,24 @@ def _fault_phrases(model: Model) -> list[str]:
     if lost:
         phrases.append(f"without the environment's {' and '.join(lost)}")
     return phrases
+
+
+def _own_faults(model: Model) -> list[Rule]:
+    faults = (rule for rule in model.rules if rule.kind is RuleKind.FAULT)
+    return [rule for rule in faults if not (rule.expiry or belongs_to_environment(rule))]
+
+
+def _own_budget_phrases(model: Model) -> Iterator[str]:
+    """Yield the limit that a parameter puts on each of the model's own faults, unless another phrase has it."""
+    described = effective_faults(model)
+    for rule in _own_faults(model):
+        if rule.bound is None or not rule.is_bounded or rule.bound in described:
+            continue
+        budget = model.parameters[rule.bound]
+        if budget:
+            yield f"{rule.name} at most {plural(budget, 'time')} (limited by {rule.bound})"
+        elif not rule.function.__module__.startswith("conclave."):  # shipped models turn most faults off
+            yield f"no {rule.name} ({rule.bound}=0)"
 
 
 def effective_faults(model: Model) -> list[str]:
@@ -257,6 +272,7 @@ def _stated_faults(model: Model) -> list[str]:
 def setting_of(model: Model, method: Method) -> Setting:
     early = _describe_early_timeouts(model)
     faults = tuple(phrase for phrase in _stated_faults(model) if phrase != early)
+    faults += tuple(_own_budget_phrases(model))
     return Setting(tuple(_parameter_phrases(model, method)), faults, early)
 
 
