@@ -16,7 +16,7 @@ from enum import Enum
 from types import FunctionType
 from typing import Any, TypeVar, overload
 
-from conclave.base.errors import Disabled
+from conclave.base.errors import Disabled, Position
 from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
 from conclave.language.data.domains import Domain, as_domain, finite_domain
 from conclave.language.diagnostics.source_positions import mistake_here
@@ -77,6 +77,8 @@ class RuleMark:
     """Whether a timeout has a random duration."""
     after: Any = None
     """The duration of a timeout, as its author wrote it."""
+    after_position: Position | None = field(default=None, compare=False, repr=False)
+    """The call of ``timeout`` that has given the duration."""
 
 
 def _parameter_domains(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:

@@ -20,6 +20,7 @@ from conclave.language.data.lifted_bounds import is_lifted, is_saturated
 from conclave.language.data.sizes import INITIAL_SIZE, SIZES, size_overrides
 from conclave.language.data.types import FifoType, IntType, MapType, Type
 from conclave.language.diagnostics.source_positions import as_mistake
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.party_crashes import crash_rules
 from conclave.language.network import FIFO, Network
 from conclave.language.steps import Argument
@@ -37,7 +38,13 @@ from conclave.language.timeouts.clock import (
     Timeout,
     timer_keys,
 )
-from conclave.language.timeouts.durations import Duration, PossibleDurations, large_numbers, possible_durations
+from conclave.language.timeouts.durations import (
+    Duration,
+    PossibleDurations,
+    UnsteadyDuration,
+    large_numbers,
+    possible_durations,
+)
 from conclave.language.timeouts.expansion import RESUMPTIONS, active_repairs
 from conclave.language.timeouts.parameters import (
     LATENCY,
@@ -49,6 +56,7 @@ from conclave.language.timeouts.parameters import (
     leader_limit,
     outage_limit,
 )
+from conclave.language.timeouts.python_draws import RANGE_REMEDY, find_draw
 from conclave.language.timeouts.resolution import choose_resolution
 from conclave.language.timeouts.timing import Clock, timing_of
 
@@ -65,6 +73,10 @@ _MAX_TICKS = 1 << 29
 _MAX_LATENCY = 1000
 """In ticks. Each one adds a number for every link to the state, so that compiling more would take minutes."""
 
+_REPEATS = 4
+_REPEATS_WITH_DRAW = 2000
+"""How often a function must return the same duration. One that seems to draw may do so with a small probability."""
+
 _Durations = dict[tuple[Argument, ...], PossibleDurations]
 """For the keys of each timer of a rule."""
 
@@ -75,7 +87,7 @@ def build_clock(model: Any, rules: Sequence[Rule]) -> Clock:
     declared = [rule for rule in rules if rule.name in cls.rule_names]
     timeouts = [rule for rule in declared if mark_value(cls, rule.name).is_timeout]
     timed = [rule for rule in timeouts if mark_value(cls, rule.name).after is not None]
-    durations = {rule.name: _durations(model, rule, _SAMPLED_NUMBERS) for rule in timed}
+    durations = {rule.name: _first_durations(model, rule) for rule in timed}
     further = {rule.name: _further_ends(model, rule) for rule in timed if not _is_complete(durations[rule.name])}
 
     clock = _empty_clock(model, timed, durations, further)
@@ -148,13 +160,31 @@ def _key_choices(rule: Rule) -> Iterator[tuple[Argument, ...]]:
     return product(*([Argument(key.name, key.type, value) for value in key.values()] for key in keys))
 
 
-def _durations(model: Any, rule: Rule, numbers: Sequence[int]) -> _Durations:
+def _first_durations(model: Any, rule: Rule) -> _Durations:
+    """Return the durations for small numbers, and warn if Python has drawn them."""
+    draw = find_draw(model, mark_value(type(model), rule.name).after_position)
+    if draw is not None:
+        problem = f"Python draws the duration of {rule.name} once, so the verdicts are about that one draw"
+        warn(model, ModelWarning("drawn duration", problem, RANGE_REMEDY, draw))
+    return _durations(model, rule, _SAMPLED_NUMBERS, _REPEATS if draw is None else _REPEATS_WITH_DRAW)
+
+
+def _unsteady_duration(model: Any, rule: Rule) -> ModelMistake:
+    draw = find_draw(model, mark_value(type(model), rule.name).after_position)
+    cause = "changes from call to call" if draw is None else "is drawn by Python at each call"
+    problem = f"the duration of {rule.name} {cause}, but may depend only on the parameters and the state"
+    return ModelMistake(problem, RANGE_REMEDY, draw or rule.position)
+
+
+def _durations(model: Any, rule: Rule, numbers: Sequence[int], repeats: int = 0) -> _Durations:
     after = mark_value(type(model), rule.name).after
     try:
         return {
-            keys: possible_durations(model, after, [key.value for key in keys], _process(rule, keys), numbers)
+            keys: possible_durations(model, after, [key.value for key in keys], _process(rule, keys), numbers, repeats)
             for keys in _key_choices(rule)
         }
+    except UnsteadyDuration:
+        raise _unsteady_duration(model, rule) from None
     except Exception as error:
         raise as_mistake(error, f"the duration of {rule.name}", rule.position) from None
 

@@ -7,7 +7,7 @@ from typing import Any, TypeVar, overload
 from conclave.base.annotations import signature_of
 from conclave.language.classes.marks import RULE_MARK
 from conclave.language.data.domains import Uniform
-from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.diagnostics.source_positions import current_position, mistake_here
 from conclave.language.rules import FIRST_NODE, rule
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -54,6 +54,8 @@ def timeout(
     if not isinstance(random, bool):
         raise mistake_here(f"random={random!r} on a timeout", "write random=True, or give the parameter another name")
 
+    position = current_position()
+
     def decorate(function: F) -> F:
         # A method may have a parameter of its own that is called ``after``.
         is_parameter = after is not None and callable(function) and "after" in signature_of(function).parameters
@@ -67,6 +69,7 @@ def timeout(
         mark.is_timeout = True
         mark.is_random = random
         mark.after = duration
+        mark.after_position = position
         return marked
 
     return decorate(bare[0]) if bare else decorate

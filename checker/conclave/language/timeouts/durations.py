@@ -8,10 +8,9 @@ each duration that a run really meets.
 import operator
 from collections import UserList
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from fractions import Fraction
-from itertools import islice, product
+from itertools import count, islice, product
 from math import inf, prod
 from numbers import Real
 from types import FunctionType
@@ -69,6 +68,10 @@ class PossibleDurations:
     is_complete: bool = True
 
 
+class UnsteadyDuration(Exception):
+    """A function has returned different durations in one state."""
+
+
 class _OwnValue(Fraction):
     """A parameter with a value for each node, as a node's timer reads it: ``wait`` is its own, ``wait[0]`` another."""
 
@@ -96,11 +99,12 @@ def _parameters_of(model: Any, process: Argument | None) -> dict[str, Any]:
 
 
 def possible_durations(
-    model: Any, after: Any, arguments: Sequence[Plain], process: Argument | None, numbers: Sequence[int]
+    model: Any, after: Any, arguments: Sequence[Plain], process: Argument | None, numbers: Sequence[int], repeats: int
 ) -> PossibleDurations:
     """Evaluate ``after=`` for one timer. An ``int`` that it reads takes the values ``numbers``.
 
     An error is raised only if it does not depend on the state: otherwise, no run may ever get there.
+    To detect an ``UnsteadyDuration``, a function is called again: ``repeats // k`` times in the k-th state.
     """
     parameters = _parameters_of(model, process)
     if isinstance(after, tuple | list):
@@ -108,8 +112,14 @@ def possible_durations(
     if not isinstance(after, FunctionType):
         return PossibleDurations({parse_duration(evaluate(after, parameters))})
 
+    state_numbers = count(1)
+
     def compute() -> Duration:
-        return parse_duration(after(model, *arguments))
+        value = after(model, *arguments)
+        duration = parse_duration(value)
+        if any(after(model, *arguments) != value for _ in range(repeats // next(state_numbers))):
+            raise UnsteadyDuration
+        return duration
 
     found = _in_all_states(model, compute, numbers)
     if not found.durations and not found.is_complete:  # ``(100, m.wait[i])`` is reversed for all small numbers
@@ -147,8 +157,12 @@ def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: Sequenc
             for (name, *indices), value in zip(varied, values, strict=True):
                 state[name] = with_entry(state[name], indices, value)
             vars(model)["_state"] = _tracking(model, state, reads)
-            with suppress(Exception):
+            try:
                 found.durations.add(compute())
+            except UnsteadyDuration:
+                raise
+            except Exception:  # no run may ever reach this state
+                continue
         if len(reads) == len(varied):
             break
 
