@@ -67,9 +67,14 @@ class ZoneGraph:
         """Return the numbers of their locations. In a search that is not plain, these are representatives."""
         return self.space.column(Location.number, self.locations[vertices])
 
-    def components(self, vertices: BoolArray, labels: BoolArray) -> "Components":
+    def components(self, vertices: BoolArray, labels: BoolArray, among: BoolArray | None = None) -> "Components":
+        """Return the components of a part of the graph. ``among`` selects single transitions."""
         labels = labels & self.space.labels_of(lambda move: move.has_target)
-        found = self._components(self.graph.part(vertices, labels), vertices, self.graph.labeled(labels))
+        if among is None:
+            found = self._components(self.graph.part(vertices, labels), vertices, self.graph.labeled(labels))
+        else:
+            is_kept = among & self.graph.labeled(labels) & vertices[self.sources] & vertices[self.graph.targets]
+            found = self._components(self.graph.restricted(is_kept), vertices, is_kept)
         # A link has only as many further copies of a message as it has folded.
         while self.space.automaton.is_folded and (is_endless := found.repeats_without_folding()).any():
             is_kept = np.zeros(self.graph.transitions, np.bool_)

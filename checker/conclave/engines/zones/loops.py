@@ -143,10 +143,11 @@ def may_stop_time(zones: ZoneGraph) -> bool:
     """
     space = zones.space
     instant = space.labels_of(_may_recur_at_once)
-    cycles = zones.components(np.ones_like(zones.is_urgent), instant)
+    without_wait = _without_wait(zones, instant)
+    cycles = zones.components(np.ones_like(zones.is_urgent), instant, without_wait)
     if space.automaton.is_folded and cycles.with_vertex(_has_marks(zones)):  # a further copy may be what is due
         return True
-    urgent = zones.components(cycles.vertices & zones.is_urgent, instant)
+    urgent = zones.components(cycles.vertices & zones.is_urgent, instant, without_wait)
     repairs = fairness_for_starvation(space.system.model)  # a fault may outlast any instant
     needs_no_time = space.labels_of(lambda move: move.rule.expiry is None and move.rule.name not in repairs)
     for found in (urgent, cycles.with_transition(space.column(Edge.releases, zones.edges[cycles.inner]) != 0)):
@@ -154,6 +155,27 @@ def may_stop_time(zones: ZoneGraph) -> bool:
         if found:
             return True
     return False
+
+
+def _without_wait(zones: ZoneGraph, labels: BoolArray) -> BoolArray | None:
+    """Return the transitions but the expiries whose duration is positive in their state; None if that is all of them.
+
+    Such an expiry resets its timer, and so happens at most once in an instant.
+    """
+    moves = zones.space.automaton.moves
+    has_waited = {
+        label: zones.space.system.terms.truth(bound.ticks)
+        for label in np.flatnonzero(labels).tolist()
+        for bound in moves[label].bounds[:1]
+        if not bound.is_upper and not bound.ticks.is_const
+    }
+    if not has_waited:
+        return None
+
+    is_kept = np.ones(zones.graph.transitions, np.bool_)
+    for label, vertices in zip(has_waited, zones.values([*has_waited.values()]), strict=True):
+        is_kept &= (zones.graph.labels != label) | ~vertices[zones.sources]
+    return is_kept
 
 
 def _has_marks(zones: ZoneGraph) -> BoolArray:
