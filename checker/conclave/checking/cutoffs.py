@@ -6,12 +6,10 @@ part of the question, as ``crashes=1`` is. If an engine cannot tell whether a li
 
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import replace
 
 from conclave.checking.decision import decide
 from conclave.checking.evidence import BoundedBy
 from conclave.checking.questions import has_default_stall, longest_stall
-from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.data.sizes import describe_sizes
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model
@@ -38,18 +36,11 @@ def with_cutoffs(found: Run) -> Run:
 
 def cutoffs_of(found: Run, proof: Verdict) -> tuple[Cutoff, ...]:
     model = found.model
-    cutoffs = [*_of_subject(model, proof), *_of_sizes(found, proof)]
+    cutoffs = [*Checker.of(model).cutoffs(proof), *_of_sizes(found, proof)]
     if proof.extent.method is not Method.EVERY_N:  # such a proof is about any timing
         cutoffs += [*_of_stalls(model), *_of_early_timeouts(model, proof), *_of_ticks(model, proof)]
         cutoffs += _of_queued_faults(model, proof)
     return tuple(dict.fromkeys(cutoffs))
-
-
-def _of_subject(model: Model, proof: Verdict) -> Iterator[Cutoff]:
-    """The horizon, and the limits of the environment of actors and programs."""
-    ceilings = join_with_and(f"{slot} {limit}" for slot, limit in ceilings_by_slot(model).items())
-    for cutoff in Checker.of(model).cutoffs(proof):
-        yield replace(cutoff, text=f"up to {ceilings}") if ceilings and cutoff.kind is CutoffKind.WITHIN else cutoff
 
 
 def _of_sizes(found: Run, proof: Verdict) -> Iterator[Cutoff]:

@@ -7,6 +7,7 @@ from conclave.checking.asking.log import Entry
 from conclave.language.data.lifted_bounds import (
     CHOSEN_BOUND,
     IN_PLACE_OF_BOUNDS,
+    KNOWN_PROGRESS,
     LIFTED_LINE,
     SATURATED,
     WIDENED,
@@ -20,6 +21,7 @@ _ALIGNMENTS = "<<>><<<"
 _BACKGROUND = "*"
 
 _MARKS = (
+    KNOWN_PROGRESS,
     SATURATED,
     LASTING_LEADER,
     IN_PLACE_OF_BOUNDS,

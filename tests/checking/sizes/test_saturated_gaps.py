@@ -334,4 +334,5 @@ def test_numbered_heartbeats(by_zones):
     assert stalled.marks["uniqueness"] == stalled.marks["recovery"] == VIOLATED
 
     wrapping = answer(question.edited("if serial >", "if serial % 65536 >"))
-    assert wrapping.marks["uniqueness"] == wrapping.marks["recovery"] == BOUNDED
+    assert wrapping.marks["uniqueness"] == BOUNDED
+    assert wrapping.marks["recovery"] == "unknown"  # each run without faults ends at the bound, as at a ``within``

@@ -18,7 +18,7 @@ from conclave.checking.lifted.stepper import OutOfWork, Stepper, Walk
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.results.limits import ANY_SIZE, LimitKind, describe_bounds
+from conclave.semantics.results.limits import ANY_SIZE, LimitKind, chosen_among, describe_bounds
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 from conclave.semantics.traces.replay import ReplayError, replay, replay_in
@@ -127,11 +127,12 @@ class Findings:
     def _passed_bound(self, steps: list[tuple[State, Step]], is_certain: bool = False) -> str:
         """Return the first bound that a run passes, or "". ``is_certain``: it passes one later, if not here."""
         passed = first_passed_bound(self._stepper.model, steps)
-        if passed is None and not is_certain and not self._model.counting:
-            return ""
         limits = self._verdict.limits
-        spreads = [limit for limit in limits if limit.kind is LimitKind.SPREAD]
-        return passed or describe_bounds(spreads if passed is None and spreads else limits)
+        if passed is None and not (is_certain or self._model.counting or chosen_among(limits)):
+            return ""
+        # No line of the model tests these, so a run that passes no other bound passes one of them.
+        unwritten = [limit for limit in limits if limit.kind is LimitKind.SPREAD or limit.chosen]
+        return passed or describe_bounds(unwritten if passed is None and unwritten else limits)
 
     def _revised(self, found: Verdict, bound: str) -> Verdict:
         return replace(

@@ -39,16 +39,18 @@ from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, W
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import has_fine_ticks
+from conclave.semantics.interpreter.number_slots import reaches_bound
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.widened_model import embed_state, has_within
+from conclave.semantics.traces.widened_model import embed_state, has_bound
 
 # Too little work leaves a ◐ that a walk would have refuted, and too much slows down every check
 # with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.
@@ -119,7 +121,7 @@ def look_beyond(result: Run, sample: Sample, unbounded: Unbounded, background: B
 
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
     """Like ``look_beyond``, for verdicts that come from no plan, and so from no unbounded copy."""
-    sample = Sample(tuple(names), {}, is_brief=not has_within(result.model))
+    sample = Sample(tuple(names), {}, is_brief=not has_bound(result.model))
     return decide(result, look_beyond(result, sample, Unbounded(), Background()))
 
 
@@ -142,7 +144,7 @@ def has_near_bound(model: Model, sample: Sample) -> bool:
 
 def _has_compiled_runs(model: Model) -> bool:
     """Machine code takes one tick at a time, so with fine ones its runs end before any bound."""
-    return has_within(model) and not has_fine_ticks(model)
+    return has_bound(model) and not has_fine_ticks(model)
 
 
 def start_compiled_runs(model: Model, sample: Sample, background: Background) -> None:
@@ -396,7 +398,8 @@ class _Search:
 
         for length, step in enumerate(list(walk.steps())[start:], start):
             stepper.work.spend(1)
-            if passes_bound(stepper.model, [step]):
+            after = walk.vertices[length + 1].state
+            if passes_bound(stepper.model, [step]) or reaches_bound(stepper.model, after, chosen_bounds(self._model)):
                 self._has_arrived = True
                 self._approach = walk.prefix(length)
                 return walk

@@ -23,9 +23,9 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
-from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.traces.widened_model import has_within
+from conclave.semantics.traces.widened_model import has_bound
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.unbounded_search import Unbounded
@@ -57,7 +57,7 @@ def start_first_walks(check: Check) -> None:
     if not model.counting and not is_user_class(type(model)):  # most bounds of shipped models belong to options
         return
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
-    if has_within(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
+    if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
         sample = Sample(_testable(request), {}, is_brief=False)
         check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
@@ -125,7 +125,8 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
 def _sample(request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool) -> Sample:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
-    return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not has_within(result.model))
+    is_bounded = has_bound(result.model) or any(chosen_among(verdict.limits) for verdict in result.verdicts)
+    return Sample(tested, unbounded.ranges, is_brief=is_covered or result.is_unbounded or not is_bounded)
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

@@ -50,7 +50,7 @@ def may_end_early(request: Request, copy: Model, proof: Verdict) -> bool:
     """
     if not ignores_bounds(copy) and not ceilings_of(copy):
         return False
-    has_room = any(limit.kind is LimitKind.WITHIN for limit in proof.limits)
+    has_room = any(limit.kind is LimitKind.WITHIN and not limit.chosen for limit in proof.limits)
     return not has_room or not bounded_numbers(request).are_all or any(chooses_numbers(copy, r) for r in copy.rules)
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from conclave.base.deadline import Cause
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
@@ -15,13 +16,15 @@ from conclave.language.timeouts.budget import has_timeouts
 from conclave.semantics.compiler.access_log import CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES
+from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.semantics.traces.trace_text import join_with_and
 
 
 def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidence]:
     result = check.result
     yield from (hint for hint in dict.fromkeys(_hints_on_errors(result)) if hint not in result.notes)
+    yield from _hints_on_chosen_bounds(result)
     yield from credits_of(result)
     if limits_duplicates(result.model):  # the verdicts then cover fewer faults than the budget says
         yield ROOM_FOR_DUPLICATES
@@ -49,6 +52,16 @@ def _hints_on_errors(result: Run) -> Iterator[str]:
                 f"{error.type} cannot hold {error.number}. If that value is intended, declare the number with at "
                 f"least {wider}; if it has no limit, declare it as int"
             )
+
+
+def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
+    """Say where a bound comes from that leaves a property unknown, since the author will not find it in the model."""
+    limits = [limit for verdict in result.verdicts if verdict.cause is Cause.HORIZON for limit in verdict.limits]
+    if names := join_with_and(chosen_among(limits)):
+        yield (
+            f"Conclave has chosen the bound of {names}, since it cannot search all values; try --wider 16, or store "
+            "only what the algorithm reads, as in count = (count + 1) % 4"
+        )
 
 
 def _timing_by_hand(check: Check) -> Iterator[Assumed]:

@@ -15,7 +15,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.waiting import prolonged
 from conclave.semantics.traces.absolute_counters import absolute_model
-from conclave.semantics.traces.widened_model import embed_state, has_within
+from conclave.semantics.traces.widened_model import embed_state, has_bound
 
 _IsGoal = Callable[[Step, State], bool]
 
@@ -37,7 +37,7 @@ class WidenedModel:
         self._narrow = model
         traits = Traits.of(model)
         self.numbers = {Named(name, model.parameters[name]) for name in traits.bounding_parameters}
-        self.is_lifted = traits.has_editable_rules and has_within(model)
+        self.is_lifted = traits.has_editable_rules and has_bound(model)
         self._named = named_values(model) if self.is_lifted else []
         self._seen_bounds: set[Hashable] = set()
         self._ranges: dict[str, int] = {}

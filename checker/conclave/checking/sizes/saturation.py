@@ -18,6 +18,7 @@ from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.lifted_bounds import (
     CHOSEN_BOUND,
     FIRST_BOUND,
+    KNOWN_PROGRESS,
     LIFTED,
     SATURATED,
     is_lifted,
@@ -120,18 +121,25 @@ class _Saturation:
             if untested and not self._result.interrupted:
                 untested = _untested(self._bounded(self._limited, bound, untested), untested)
 
-        undecided = _having(result, Safeguard.SPURIOUS_RUN) + _having(result, Safeguard.INEXACT_GAPS)
         if replaces_bounds(result.model) or self._result.interrupted:
             verdicts = tuple(v.as_unknown(_INEXACT) if v.property in untested else v for v in result.verdicts)
             self._result = replace(self._result, verdicts=verdicts)
-        elif undecided or untested:
-            found = self._bounded(self._request, FIRST_BOUND, undecided + untested)
-            self._take(found, undecided + _untested(found, untested))
+            return
 
-    def _bounded(self, request: Request, bound: int, properties: Collection[str]) -> Run:
+        inexact = _having(result, Safeguard.INEXACT_GAPS)
+        if inexact or untested:
+            found = self._bounded(self._request, FIRST_BOUND, inexact + untested)
+            self._take(found, inexact + _untested(found, untested))
+        spurious = _having(result, Safeguard.SPURIOUS_RUN)
+        if spurious and not self._result.interrupted:
+            self._take(self._bounded(self._request, FIRST_BOUND, spurious, may_hide_loop=True), spurious)
+
+    def _bounded(self, request: Request, bound: int, properties: Collection[str], may_hide_loop: bool = False) -> Run:
+        """Search within a bound. ``may_hide_loop``: a saturated run violates the properties, so a real one may."""
         model = self._result.model
         bound = max(bound, *(numbers.anchor + 2 * numbers.increase for numbers in self._numbers.classes))
         sizes = {CHOSEN_BOUND + name: bound for name in self._numbers.names}
+        sizes[KNOWN_PROGRESS] = int(not may_hide_loop)
         sizes[INT_SIZE] = max(size_overrides(model)[INT_SIZE], 2 * bound)
         found = self._sized(replace(_about(request, resized(model, sizes), properties), ends_growth=False), None)
         self._take(found, ())

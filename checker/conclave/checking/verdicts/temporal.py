@@ -38,7 +38,7 @@ from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import LabeledGraph, RunGraph, check_growing
-from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.data.lifted_bounds import has_known_progress
 from conclave.language.data.sizes import size_overrides
 from conclave.language.formulas.formula import Atom, Formula, always_eventually, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
@@ -157,7 +157,7 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     verdict = replace(verdict, vacuous=result.vacuous)
     if verdict.vacuous is None:
         verdict = with_vacuity(runs, prop, formula, verdict)
-    if runs.sink is None or chosen_bounds(runs.exploration.system.model):  # the author has no such bound to widen
+    if runs.sink is None or has_known_progress(runs.exploration.system.model):
         return verdict
 
     from conclave.checking.verdicts.horizon import (

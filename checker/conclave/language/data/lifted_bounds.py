@@ -24,6 +24,8 @@ LIFTED_LINE = "lifted line "
 CHOSEN_BOUND = "bound of "
 """Prefix of the size by which Conclave bounds a growing ``int``. The name of its slot follows."""
 FIRST_BOUND = 16
+KNOWN_PROGRESS = "known progress"
+"""Name of the size that marks a bounded copy whose properties no saturated run violates. Its bounds hide no loop."""
 WIDENED = "widening of bounds"
 """Name of the size by which all spreads and ceilings are multiplied."""
 _CEILING = "ceiling of "
@@ -85,6 +87,10 @@ def first_gap(model: Any) -> int:
 
 def replaces_bounds(model: Any) -> bool:
     return IN_PLACE_OF_BOUNDS in size_overrides(model)
+
+
+def has_known_progress(model: Any) -> bool:
+    return bool(size_overrides(model).get(KNOWN_PROGRESS))
 
 
 def lifted_lines(model: Any) -> set[int]:

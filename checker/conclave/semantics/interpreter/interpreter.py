@@ -54,7 +54,7 @@ class Interpreter:
         self._is_lifted = ignores_bounds(model)
         self._ceilings = ceilings_of(model)
         self._lifted_lines = lifted_lines(model)
-        self._has_chosen_bounds = bool(chosen_bounds(model))
+        self._chosen_bounds = chosen_bounds(model)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -180,17 +180,14 @@ class Interpreter:
             except Exception as obstacle:
                 last = obstacle
             first = limits.error or (Beyond() if limits.is_beyond else last)
-        if first is None and self._has_chosen_bounds and self._reaches_chosen_bound():
+        if first is None and self._chosen_bounds and self._reaches_chosen_bound():
             return Beyond(), last
         return first, last
 
     def _reaches_chosen_bound(self) -> bool:
-        from conclave.semantics.interpreter.number_slots import number_slots, slot_values, slots_with_bounds
+        from conclave.semantics.interpreter.number_slots import reaches_bound
 
-        bounds = slots_with_bounds(self.model)
-        values = slot_values(self.model, self.model.dump())
-        numbers = ((slot, value) for slot, value in values if value >= number_slots(self.model)[slot].type.least)
-        return any(value / bounds[slot] >= 1 for slot, value in numbers if slot in bounds)
+        return reaches_bound(self.model, self.model.dump(), self._chosen_bounds)
 
     def _is_under_ceilings(self, state: State) -> bool:
         types = self.model.variables

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from conclave.language.data.lifted_bounds import chosen_bounds, slot_name
+from conclave.language.data.lifted_bounds import slot_name
 from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.model import Model, State
 
@@ -73,12 +73,21 @@ def _leaves(name: str, typ: Type) -> list[tuple[str, Type]]:
     return [(name, typ)] * typ.width
 
 
-def slots_with_bounds(model: Model) -> dict[Slot, int]:
-    """Return the bounds that Conclave has chosen. A field of a message is taken for a copy of its namesake variable."""
-    bounds = chosen_bounds(model)
+def slots_with_bounds(model: Model, bounds: Mapping[str, int]) -> dict[Slot, int]:
+    """Assign chosen bounds to slots. A field of a message is taken for a copy of its namesake variable."""
     named = [slot for slot, encoding in number_slots(model).items() if slot.name in bounds and encoding.type.is_open]
     stored = {slot.name for slot in named if slot.field is None}
     return {slot: bounds[slot.name] for slot in named if slot.field is None or slot.name not in stored}
+
+
+def reaches_bound(model: Model, state: State, bounds: Mapping[str, int]) -> bool:
+    """Return whether a number of the state is at its chosen bound, or beyond it."""
+    if not bounds:
+        return False
+    ends = slots_with_bounds(model, bounds)
+    values = slot_values(model, state)
+    numbers = ((slot, value) for slot, value in values if value >= number_slots(model)[slot].type.least)
+    return any(value / ends[slot] >= 1 for slot, value in numbers if slot in ends)
 
 
 def map_slots(model: Model, state: State, change: Callable[[Slot, int], int]) -> State:

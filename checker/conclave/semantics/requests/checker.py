@@ -5,11 +5,14 @@ A model of rules needs nothing: the engines audit its compiled steps and replay 
 
 from collections.abc import Callable, Iterator, Sequence
 
+from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
 
 EngineCall = Callable[[Request, str], Run]
 """Runs the engine of this name, and enlarges open sizes until they suffice."""
@@ -25,8 +28,12 @@ class Checker(Facet):
 
     def cutoffs(self, proof: Verdict) -> Iterator[Cutoff]:
         """Yield the limits of a proof that only this subject can name: its horizon, and those of its environment."""
-        horizon = (limit for limit in proof.stated_extent.limits if limit.is_horizon)
-        return (Cutoff(CutoffKind(limit.kind.value), f"while {limit.text}") for limit in horizon)
+        ceilings = join_with_and(f"{slot} {limit}" for slot, limit in ceilings_by_slot(self.model).items())
+        for limit in proof.stated_extent.limits:
+            if ceilings and limit.kind is LimitKind.WITHIN and not limit.chosen:  # they replace each written bound
+                yield Cutoff(CutoffKind.WITHIN, f"up to {ceilings}")
+            elif limit.is_horizon:
+                yield Cutoff(CutoffKind(limit.kind.value), f"while {limit.text}")
 
     def widened(self, found: Run, factor: int) -> Model | None:
         """Return the model with ``factor`` times the limits that have cut off steps in ``found``; None if none can be.

@@ -3,11 +3,13 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.covering import covers
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.limits import chosen_among
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -60,6 +62,19 @@ def _was_missed(result: Run, verdict: Verdict) -> bool:
     return is_open and is_comparable and not result.figures.has_zones and verdict.trace.depth < result.figures.depth
 
 
+def is_beyond_search(found: Verdict, searched: Verdict) -> bool:
+    """Return whether the run of one verdict passes a bound that Conclave has chosen only for the search of another."""
+    bounds = chosen_among(searched.limits)
+    if searched.trace is not None:  # a search that ends at a violation lists no limits
+        bounds |= chosen_bounds(searched.trace.model)
+    trace = found.trace
+    if trace is None or not bounds:
+        return False
+    from conclave.semantics.interpreter.number_slots import reaches_bound
+
+    return any(reaches_bound(trace.model, state, bounds) for state in trace.states)
+
+
 def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
     if not covers(a, [b]) or not covers(b, [a]):
         return False
@@ -67,6 +82,8 @@ def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
         return False
     if any(v.beyond or v.needs_wider_limits for v in (a, b)):  # only a proof about all runs speaks of such a run
         return any(v.outcome is Outcome.HOLDS and v.extent.method is Method.EVERY_N and not v.horizon for v in (a, b))
+    if is_beyond_search(a, b) or is_beyond_search(b, a):
+        return False
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True
 

@@ -30,6 +30,7 @@ class Limit:
     is_of_engine: whether only the engine has this bound, so that the model has runs beyond it.
     cuts: the rules that a bound may cut off; empty if that is not known.
     is_on_link: whether its condition reads what is in transit.
+    chosen: the name of a number and its bound, if Conclave has put this ``within`` into the model.
     """
 
     kind: LimitKind
@@ -37,6 +38,7 @@ class Limit:
     is_of_engine: bool = False
     cuts: frozenset[str] = field(default=frozenset(), compare=False)
     is_on_link: bool = field(default=False, compare=False)
+    chosen: tuple[str, int] | None = field(default=None, compare=False)
 
     @property
     def is_horizon(self) -> bool:
@@ -54,6 +56,11 @@ ANY_SIZE = "of the sizes that were searched"
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")
+
+
+def chosen_among(limits: Iterable[Limit]) -> dict[str, int]:
+    """Return the bounds that Conclave has chosen, by the names of their numbers."""
+    return dict(limit.chosen for limit in limits if limit.chosen)
 
 
 def describe_bounds(limits: Iterable[Limit]) -> str:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.errors import InternalError
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.semantics.results.contradictions import contradictions
+from conclave.semantics.results.contradictions import contradictions, is_beyond_search
 from conclave.semantics.results.covering import covers
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -24,9 +24,11 @@ def merge(result: Run, others: Sequence[Verdict]) -> Run:
         raise InternalError(f"{first.engine} and {second.engine} contradict each other about {name}")
 
     def best(own: Verdict) -> Verdict:
+        rivals = [verdict for verdict in answers if verdict.property == own.property]
         if own.is_final:
-            return own
-        return min((verdict for verdict in answers if verdict.property == own.property), key=_rank, default=own)
+            is_refutable = own.is_proof or own.outcome is Outcome.UNKNOWN
+            rivals = [verdict for verdict in rivals if is_refutable and is_beyond_search(verdict, own)]
+        return min(rivals, key=_rank, default=own)
 
     return replace(result, verdicts=tuple(map(best, result.verdicts)))
 

@@ -34,6 +34,8 @@ _RELEASES = {
     "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES",
     "0.11.0": "INEXACT_GAPS SPURIOUS_RUN",
 }
+TESTS_CHOSEN_BOUNDS = "0.12.0"
+"""The first version that makes the tests of progress at a bound that Conclave has chosen."""
 _RELEASE_OF = {Safeguard[name]: release for release, names in _RELEASES.items() for name in names.split()}
 
 

@@ -34,9 +34,9 @@ from conclave.semantics.results.coverage import UnreachedLines, coverage_note
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
-from conclave.semantics.results.limits import Limit, LimitKind
+from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
 from conclave.semantics.results.notes import AssumptionNote, DetailNote
-from conclave.semantics.results.safeguards import Safeguard, first_release_with
+from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.display_hooks import render_picture
 from conclave.semantics.traces.trace import Trace, with_waits
@@ -178,6 +178,8 @@ class Verdict:
     @builtins.property
     def unknown_since(self) -> str:
         """The first version that withholds the answer for this reason, or ""."""
+        if self.safeguards and self.cause is Cause.HORIZON and chosen_among(self.limits):
+            return TESTS_CHOSEN_BOUNDS
         return first_release_with(self.safeguards)
 
     @builtins.property

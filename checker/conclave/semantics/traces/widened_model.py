@@ -3,6 +3,7 @@
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, State
 from conclave.language.rules import within
@@ -15,6 +16,11 @@ def embed_state(narrow: Model, wide: Model, state: State) -> State:
         _embed_value(values[name], narrow.variables[name], typ, initial) if name in values else initial
         for (name, typ), initial in zip(wide.variables.items(), next(wide.initial_states()), strict=True)
     )
+
+
+def has_bound(model: Model) -> bool:
+    """Return whether a step may be cut off by a ``within``, or by a bound that Conclave has chosen."""
+    return bool(chosen_bounds(model)) or has_within(model)
 
 
 def has_within(model: Model) -> bool:

@@ -35,7 +35,7 @@ from conclave.engines.zones.loops import LoopQuery, may_stop_time
 from conclave.engines.zones.schedule import Schedule, schedule_to, stay_in
 from conclave.engines.zones.search import ZoneSearch, initial_locations
 from conclave.engines.zones.space import Undecided
-from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.data.lifted_bounds import has_known_progress
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import TRUE, Atom, Formula, atom, atoms_of, avoids_faults, is_ctl, steps_of
 from conclave.language.formulas.negation_normal_form import to_nnf
@@ -329,7 +329,7 @@ class ZoneRuns:
             raise Undecided("the range of a random timeout may be too narrow to stop the ties")
 
     def _require_room(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
-        if chosen_bounds(self._space.system.model):  # the author has no bound to widen
+        if has_known_progress(self._space.system.model):
             return
         if found := self._schedule_to(zones, self._horizon.doubts(zones, vertices, query)):
             raise _AtHorizon(self._trace(found))
