@@ -8,9 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Model, Range, Var, check
+from conclave import Election, Model, Network, Range, Var, check, receive, timeout
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
+from conclave.checking.sizes.sampling import backlog_of_stalls
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.raft import Raft
@@ -89,3 +90,26 @@ def test_work_decides_and_no_clock(monkeypatch: pytest.MonkeyPatch) -> None:
         Meter().add(module.MAX_COMPILE_WORK)
         with pytest.raises(UsageError, match="too large to compile"):
             Meter().add(1)
+
+
+class Beating(Election):
+    net = Network(Election.Node, carries=None)
+
+    @timeout(i=Election.Node, after=lambda m, i: 100 + 50 * i)
+    def beat(self, i: int) -> None:
+        for j in self.Node:
+            self.net.send(i, j, None)
+
+    @receive(net)
+    def hear(self, i: int, sender: int, message: None) -> None:
+        pass
+
+    def is_leader(self, i: int) -> bool:
+        return i == 0
+
+
+def test_many_nodes_with_durations_are_refused_without_a_sampled_run() -> None:
+    assert backlog_of_stalls(Beating(n=3))
+    assert not backlog_of_stalls(Beating(n=20))
+    with pytest.raises(UsageError, match="n=300 is too large"):
+        check(Beating, n=300)

@@ -81,3 +81,11 @@ class TrackedVariables(dict[str, Plain]):
     def values(self) -> Iterator[Plain]:  # type: ignore[override]
         self.reads.update((name,) for name in self)
         return map(untracked, dict.values(self))
+
+
+class LazilyTrackedVariables(TrackedVariables):
+    """Takes plain values, and tracks each from its first read. That saves time if most variables are never read."""
+
+    def __getitem__(self, name: str) -> Plain:
+        self[name] = dict.__getitem__(self, name)
+        return super().__getitem__(name)

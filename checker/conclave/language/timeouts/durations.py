@@ -22,7 +22,7 @@ from conclave.language.classes.bytecode import is_plain_arithmetic, named_intege
 from conclave.language.classes.referenced_names import reachable
 from conclave.language.data import types
 from conclave.language.data.expressions import evaluate
-from conclave.language.data.read_tracking import Location, TrackedVariables, tracked
+from conclave.language.data.read_tracking import LazilyTrackedVariables, Location, TrackedVariables
 from conclave.language.data.types import Plain, Type
 from conclave.language.params import PerNodeParameter
 from conclave.language.steps import Argument
@@ -173,9 +173,7 @@ def _in_all_states(model: Any, compute: Callable[[], Duration], numbers: Sequenc
 
 
 def _tracking(model: Any, state: dict[str, Plain], reads: set[Location]) -> TrackedVariables:
-    variables = TrackedVariables(
-        {name: tracked(typ, state[name], (name,), reads) for name, typ in model.variables.items()}
-    )
+    variables = LazilyTrackedVariables(state)
     variables.types = model.variables
     variables.reads = reads
     variables.accessed = set()
