@@ -6,8 +6,10 @@ runs all cases that are not marked ``full``, and ``--full`` runs everything. ``-
 
 from __future__ import annotations
 
+import subprocess
 from collections import defaultdict
 from collections.abc import Generator, Iterable
+from datetime import date
 from pathlib import Path
 from typing import Any
 
@@ -23,8 +25,24 @@ DEFAULT = (
 )
 """What a plain ``pytest`` checks. An entry is the name of a marker, or the beginning of a test's id."""
 
-NEVER_SAMPLED = ("tests/released/test_stored_files.py", "tests/test_docs.py")
-"""What ``--sample`` leaves whole: the promises to users. The entries are like those of ``DEFAULT``."""
+NEVER_SAMPLED = (
+    # The promises to users.
+    "tests/released/test_stored_files.py",
+    "tests/test_docs.py",
+    # The laws of verdicts.
+    "tests/laws/",
+    # Zones against ticks.
+    "tests/engines/zones/",
+    "tests/checking/sizes/test_saturated_gaps.py::test_numbered_heartbeats",
+    "tests/checking/verdicts/test_unexpired_timeouts.py",
+    "tests/durations/test_bad_luck.py",
+    "tests/durations/test_forced_ties.py",
+    # The published models.
+    "tests/published/",
+    "tests/checking/quantitative/test_probabilities.py::test_a_ring_stabilizes_as_soon_as_published",
+    "tests/checking/quantitative/test_probabilities.py::test_root_contention_takes_as_long_as_published",
+)
+"""What ``--sample`` leaves whole. The entries are like those of ``DEFAULT``."""
 
 _STRIDE = 5
 """An even stride would meet only one value of a Boolean parameter."""
@@ -36,7 +54,35 @@ _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--middle", action="store_true", help="run all folders; with -m middle, without the default tests")
     parser.addoption("--sample", action="store_true", help="like --middle, with every fifth middle test of each file")
+    parser.addoption(
+        "--sample-offset",
+        type=int,
+        choices=range(_STRIDE),
+        help="like --sample, with this fifth instead of the commit's",
+    )
     parser.addoption("--full", action="store_true", help="run all folders, all random cases and the longest tests")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Settle the offset of the sample. Workers of xdist take the controller's, so that all collect alike."""
+    options = config.option
+    if hasattr(config, "workerinput"):
+        options.sample_offset = config.workerinput["sample_offset"]
+    elif options.sample and options.sample_offset is None:
+        options.sample_offset = _rotating_offset(config.rootpath)
+    options.sample = options.sample_offset is not None
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    node.workerinput["sample_offset"] = node.config.getoption("sample_offset")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Name the sample at the start, too, since a run that is killed prints no summary."""
+    if reporter := session.config.pluginmanager.get_plugin("terminalreporter"):
+        _report_sample(reporter, session.config)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -87,6 +133,7 @@ def pytest_testnodedown(node: Any) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    _report_sample(terminalreporter, config)
     middle, full = config.stash.get(_LEFT_OUT, (0, 0))
     at_least = "at least " if _is_plain(config) else ""  # it has not imported all files
     if middle:
@@ -98,20 +145,35 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         )
 
 
+def _report_sample(reporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    if config.getoption("sample") and not (config.getoption("middle") or config.getoption("full")):
+        offset = config.getoption("sample_offset")
+        reporter.write_line(f"This is one of {_STRIDE} samples. To repeat it, add --sample-offset={offset}.")
+
+
+def _rotating_offset(root: Path) -> int:
+    """Derive an offset from the commit's hash, or without git from the date. A shallow clone cannot count commits."""
+    try:
+        commit = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=root, stderr=subprocess.DEVNULL)
+    except (OSError, subprocess.CalledProcessError):
+        return date.today().toordinal() % _STRIDE
+    return int(commit, 16) % _STRIDE
+
+
 def _needs_middle(middle: list[pytest.Item], config: pytest.Config) -> set[pytest.Item]:
     if config.getoption("middle"):
         return set()
     if config.getoption("sample"):
-        return set(middle) - _sample(middle)
+        return set(middle) - _sample(middle, config.getoption("sample_offset"))
     return set() if _is_narrowed(config) else set(middle)
 
 
-def _sample(items: list[pytest.Item]) -> set[pytest.Item]:
-    """Evenly spread cases of each file, starting with its first."""
+def _sample(items: list[pytest.Item], offset: int) -> set[pytest.Item]:
+    """Return evenly spread cases of each file, from an offset on, and all that are never sampled."""
     by_file = defaultdict(list)
     for item in items:
         by_file[item.path].append(item)
-    spread = {item for cases in by_file.values() for item in cases[::_STRIDE]}
+    spread = {item for cases in by_file.values() for item in cases[offset::_STRIDE]}
     return spread | {item for item in items if _matches(item, NEVER_SAMPLED)}
 
 

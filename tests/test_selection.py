@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -51,12 +52,21 @@ def project(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def run(project: Path, options: str) -> str:
+def run(project: Path, options: str, **variables: str) -> str:
     command = [sys.executable, "-P", "-m", "pytest", "-p", "tests.selection", "-rp", *options.split()]
-    environment = {**os.environ, "PYTHONPATH": str(TOP), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    environment = {**os.environ, "PYTHONPATH": str(TOP), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **variables}
     done = subprocess.run(command, cwd=project, env=environment, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
+
+
+def passed_in(output: str) -> str:
+    return "".join(sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)))
+
+
+def option_to_repeat(output: str) -> str:
+    (option,) = set(re.findall(r"To repeat it, add (\S+)\.", output))
+    return option
 
 
 @pytest.mark.parametrize(
@@ -67,8 +77,8 @@ def run(project: Path, options: str) -> str:
         ("-p xdist.plugin -n 2", "ax", "bcdghy", "efijk"),
         ("--middle -m middle", "bcdghy", "", "efijk"),
         ("--middle", "abcdghxy", "", "efijk"),
-        ("--sample", "abgx", "cdhy", "efijk"),
-        ("--sample -m middle", "bg", "cdhy", "efijk"),
+        ("--sample --sample-offset=0", "abcdgx", "hy", "efijk"),
+        ("--sample-offset=1 -m middle", "bcdh", "gy", "efijk"),
         ("--sample --middle", "abcdghxy", "", "efijk"),
         ("--full", "abcdefghijkxy", "", ""),
         ("-m soundness", "xy", "", ""),
@@ -82,17 +92,40 @@ def test_a_case_runs_or_is_counted(
     options: str, passed: str, needs_middle: str, needs_full: str, project: Path
 ) -> None:
     output = run(project, options)
-    assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list(passed)
+    assert passed_in(output) == passed
     left_out = {"--middle": needs_middle, "--full": needs_full}
     expected = [(str(len(cases)), option) for option, cases in left_out.items() if cases]
     assert re.findall(r"left out: (?:at least )?(\d+)\. Add (--\w+)", output) == expected
 
 
-def test_a_sample_has_every_fifth_middle_case_of_each_file(project: Path) -> None:
+def test_five_samples_share_the_middle_cases_and_each_has_all_laws(project: Path) -> None:
     others = OTHERS.replace('"gh"', '"123456789"').replace('middle("y")', '*map(middle, "yz")')
     (project / "tests" / "test_others.py").write_text(others)
-    output = run(project, "--sample -m middle")
-    assert sorted(re.findall(r"^PASSED .*\[(\w)\]", output, re.M)) == list("16bz")
+    samples = [passed_in(run(project, f"--sample-offset={offset} -m middle")) for offset in range(5)]
+    assert samples == ["16bcdz", "27bcd", "38bcd", "49bcd", "5bcdy"]
+
+
+def test_the_printed_option_repeats_a_sample_of_workers_without_git(project: Path) -> None:
+    (project / "tests" / "test_others.py").write_text(OTHERS.replace('"gh"', '"12345"'))
+    output = run(project, "--sample -p xdist.plugin -n 2", PATH="")
+    assert passed_in(run(project, option_to_repeat(output))) == passed_in(output)
+
+
+@pytest.mark.skipif(shutil.which("git") is None, reason="needs git")
+def test_the_commit_chooses_the_sample_in_a_shallow_clone(project: Path) -> None:
+    def git(*arguments: str) -> bytes:
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]
+        return subprocess.check_output(["git", *identity, *arguments], cwd=project)
+
+    git("init")
+    git("add", ".")
+    git("commit", "--message=First")
+    for offset in (2, 3):
+        while int(git("rev-parse", "HEAD"), 16) % 5 != offset:
+            git("commit", "--allow-empty", "--message=Next")
+        clone = project / f"clone_{offset}"
+        git("clone", "--depth=1", project.as_uri(), str(clone))
+        assert option_to_repeat(run(clone, "--sample")) == f"--sample-offset={offset}"
 
 
 @pytest.mark.quick
