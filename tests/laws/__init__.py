@@ -13,6 +13,7 @@ Laws alone would allow two wrong answers, so the other files know the right ones
 * ``test_cases.py``, ``test_long_faults.py``, ``test_backlogs.py``, ``test_special_states.py`` and
   ``test_bounded_actors.py``: ``wider=K`` finds a bug beyond a limit. The model's numbers give K.
 * ``test_widening.py``: a check finds such a bug unasked, and its run replays.
+* ``test_single_limits.py``: no kind of limit is forgotten if it is the only one.
 * ``test_far_bugs.py``: a bug beyond all widening gets no ✓.
 
 ``families.py`` generates elections, and ``subjects.py`` names them, the shipped ones, and those in ``cases/``.
