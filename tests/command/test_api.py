@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -10,7 +11,7 @@ from typing import Any
 import pytest
 
 from conclave import UNLIMITED, assert_holds, check
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import run_engine
 from conclave.models.chang_roberts import ChangRoberts
 
@@ -55,6 +56,30 @@ def test_a_file_that_has_been_edited_is_read_again(tmp_path: Path) -> None:
     assert states() == 5
     limit.write_text("LIMIT = 2  # one more\n")
     assert states() == 6
+
+
+@pytest.mark.parametrize("keeps_time", [False, True])
+def test_a_mistake_that_has_been_fixed_is_gone(tmp_path: Path, keeps_time: bool) -> None:
+    source = """from conclave import *
+class Lamp(Model):
+    lit = Var(bool)
+    @rule()
+    def light(self):
+        self.lit = True
+    #rule()
+    def dim(self):
+        when(self.lit)
+        self.lit = False
+"""
+    file = tmp_path / "lamp.py"
+    file.write_text(source)
+    written = file.stat()
+    with pytest.raises(ModelMistake, match="dim is no rule"):
+        check(file)
+    file.write_text(source.replace("#", "@"))
+    if keeps_time:
+        os.utime(file, ns=(written.st_atime_ns, written.st_mtime_ns))
+    assert check(file).holds
 
 
 def test_an_unknown_result_does_not_hold() -> None:

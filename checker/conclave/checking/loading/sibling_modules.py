@@ -10,6 +10,7 @@ run other code than the compiler reads.
 
 from __future__ import annotations
 
+import linecache
 import os
 import re
 import sys
@@ -53,6 +54,11 @@ class NoBytecodeLoader(SourceFileLoader):
 
     Python's cache misses an edit that keeps the file's size and happens within the same second.
     """
+
+    def exec_module(self, module: ModuleType) -> None:
+        # The compiler and the lints must read the text that runs. ``checkcache`` trusts a file's size and time.
+        linecache.cache.pop(self.path, None)
+        super().exec_module(module)
 
     def get_code(self, fullname: str) -> CodeType:
         path = self.get_filename(fullname)
