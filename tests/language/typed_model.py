@@ -12,6 +12,7 @@ from conclave import (
     Crashes,
     Fifo,
     Map,
+    Model,
     Network,
     Optional,
     Param,
@@ -182,3 +183,12 @@ class Archive(Crashes):
 
     def forget_party(self, party: int) -> None:
         self.last = None
+
+
+class Pings(Model):
+    Node = Range(2)
+    net = Network(Node, carries=None)
+
+    @rule(i=Node)
+    def ping(self, i: int) -> None:
+        self.net.send(i, 0, None)

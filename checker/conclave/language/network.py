@@ -15,7 +15,7 @@ from enum import Enum
 from functools import cached_property
 from itertools import permutations
 from types import FunctionType
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.bytecode import uses_any
@@ -150,6 +150,30 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
     With ``order=ANY`` and both budgets ``UNLIMITED``, a sent message can arrive at any later time, any number of times,
     or never. A link then stores only the set of sent messages: it is never full, and needs no fault steps.
     """
+
+    @overload
+    def __init__(
+        self: Network[K, None],
+        node: TypeSpec[K],
+        *others: TypeSpec[K],
+        carries: None,
+        order: Order = FIFO,
+        capacity: Bound | None = None,
+        losses: Bound = 0,
+        duplicates: Bound = 0,
+    ) -> None: ...
+
+    @overload
+    def __init__(
+        self,
+        node: TypeSpec[K],
+        *others: TypeSpec[K],
+        carries: TypeSpec[T] | None,
+        order: Order = FIFO,
+        capacity: Bound | None = None,
+        losses: Bound = 0,
+        duplicates: Bound = 0,
+    ) -> None: ...
 
     def __init__(
         self,
