@@ -3,6 +3,7 @@
 import os
 import re
 import sys
+import tomllib
 from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import MagicMock
@@ -57,6 +58,14 @@ def test_an_unknown_version_of_ray_is_not_started(version, fake_ray):
     with pytest.raises(UsageError, match=r"pip install 'ray==2\.61\.\*'"), ray_connection("local"):
         pass
     fake_ray.init.assert_not_called()
+
+
+def test_the_extra_installs_the_version_that_a_refusal_asks_for(fake_ray):
+    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]
+    (requirement,) = project["optional-dependencies"]["cluster"]
+    fake_ray.__version__ = "1.0.0"
+    with pytest.raises(UsageError, match=re.escape(f"'{requirement}'")), ray_connection("local"):
+        pass
 
 
 @pytest.mark.middle

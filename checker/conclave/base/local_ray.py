@@ -21,7 +21,8 @@ _SEVERAL_MACHINES = "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"
 """In spite of its name, it also works on Linux. Each process of Ray reads it once, into ``ENABLE_RAY_CLUSTER``."""
 _KNOWN_RELEASE = "2.61"
 """Another release may reach out in further ways, even if it has the private names that are replaced here."""
-_REFUSAL = f"--cluster local cannot keep this version of Ray on this machine: pip install 'ray=={_KNOWN_RELEASE}.*'"
+INSTALL_RAY = f"pip install 'ray=={_KNOWN_RELEASE}.*'"
+_REFUSAL = f"--cluster local cannot keep this version of Ray on this machine: {INSTALL_RAY}"
 
 
 def start_local_ray(ray: Any, **options: Any) -> Any:

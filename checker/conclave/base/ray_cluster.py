@@ -25,7 +25,7 @@ from typing import Any
 
 from conclave.base.deadline import POLL_SECONDS, Deadline, NoProcessor
 from conclave.base.errors import UsageError
-from conclave.base.local_ray import replaced, start_local_ray
+from conclave.base.local_ray import INSTALL_RAY, replaced, start_local_ray
 from conclave.base.numerals import plural
 from conclave.base.sent_files import PACKAGE, SentFiles
 from conclave.base.worker import WorkerKilled
@@ -147,9 +147,7 @@ def ray_connection(address: str) -> Iterator[Any]:
     try:
         import ray
     except ImportError:
-        raise UsageError(
-            "--cluster needs Ray, here and on all machines of the cluster: pip install 'ray>=2.61'"
-        ) from None
+        raise UsageError(f"--cluster needs Ray, here and on all machines of the cluster: {INSTALL_RAY}") from None
     if ray.is_initialized():
         yield ray
         return
