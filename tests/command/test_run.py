@@ -14,6 +14,7 @@ import pytest
 
 from conclave.command.common import EXIT_USAGE
 from conclave.command.main import main
+from conclave.engines.search.memory.memory_search import MemorySearch
 from tests.random_cases import large
 
 THIRTEEN = ["chang-roberts", "n=13", "identities=" + ",".join(str(3 * i % 13 + 1) for i in range(13))]
@@ -59,6 +60,27 @@ def test_a_search_goes_on_after_each_kill(memory: str, tmp_path: Path) -> None:
     assert 0 < found["resumed_at"] < found["states"]
     assert (found["on_disk"] > 0) == (memory == "6M")
     assert not directory.exists()
+
+
+def test_ctrl_c_saves_before_the_first_periodic_save(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    advance = MemorySearch.advance
+
+    def interrupted(search: MemorySearch, seconds: float) -> object:
+        if search.states > 1000:
+            signal.raise_signal(signal.SIGINT)
+        return advance(search, 1e-4)
+
+    words = ["run", *THIRTEEN, "--property", "uniqueness", "--checkpoint", str(tmp_path), "--json"]
+    with monkeypatch.context() as patched:
+        patched.setattr(MemorySearch, "advance", interrupted)
+        main(words)
+    assert "goes on from the checkpoint" in capsys.readouterr().out
+    main(words)
+    found = json.loads(capsys.readouterr().out)
+    assert found["resumed_at"] > 1
+    assert (found["states"], found["transitions"]) == (574828, 5017868)  # as counted by SPIN, TLC and Rumur
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import interruptible
+from conclave.base.deadline import cancel_alarm, interruptible
 from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
 from conclave.engines.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
@@ -308,6 +308,10 @@ def explore(
 
     exploration.search = driver.current
     exploration.seconds = time.perf_counter() - started
+    if persistent is not None and (exploration.interrupted or exploration.is_out_of_time):
+        cancel_alarm()
+        with suppress(KeyboardInterrupt):  # another Ctrl-C skips the save
+            persistent.save_at_stop()
     return exploration
 
 

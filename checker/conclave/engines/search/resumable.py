@@ -11,10 +11,13 @@ If the disk fails, a search on disk ends with OUT_OF_DISK. One in memory continu
 import tempfile
 import time
 from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
+from math import inf
 from pathlib import Path
 from typing import Any
 
+from conclave.base.deadline import uninterrupted
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import has_low_thresholds
 from conclave.engines.search.disk.checkpoint import Checkpoint
@@ -65,6 +68,8 @@ class ResumableSearch:
         """The levels saved in the checkpoint, while the search is in memory."""
         self._saved_at = time.perf_counter()
         self._save_seconds = 0.0
+        self._is_consistent = True
+        """False during work that an interrupt would leave half done. Such a search must not be saved."""
 
         self.resumed: int | None = None
         self.disk_error = ""
@@ -90,7 +95,7 @@ class ResumableSearch:
 
     def advance(self, seconds: float) -> SearchStatus:
         try:
-            status = self.current.advance(seconds)
+            status = self._run_slice(seconds)
             # With low thresholds, even a small search moves to disk.
             moves_early = status is SearchStatus.RUNNING and has_low_thresholds() and not self.current.is_resizing
             if (status is SearchStatus.OUT_OF_MEMORY or moves_early) and self._in_memory is not None:
@@ -121,6 +126,13 @@ class ResumableSearch:
         self._problem = replace(self._problem, step=step, check=check)
         self.current.replace_code(step, check)
 
+    def save_at_stop(self) -> None:
+        if self._is_consistent and self.current.status is SearchStatus.RUNNING:
+            try:
+                self._save()
+            except OSError as error:
+                self.save_error = str(error)
+
     def close(self, is_done: bool) -> None:
         if self._on_disk is not None:
             self._on_disk.close()
@@ -137,6 +149,15 @@ class ResumableSearch:
 
     # Internals
 
+    def _run_slice(self, seconds: float) -> SearchStatus:
+        # Ctrl-C waits for the end of a slice in memory. One on disk may merge files for minutes.
+        defers_interrupts = self._checkpoint is not None and self._on_disk is None
+        with uninterrupted() if defers_interrupts else nullcontext():
+            self._is_consistent = False
+            status = self.current.advance(seconds)
+            self._is_consistent = True
+        return status
+
     def _memory_search(self) -> MemorySearch:
         memory = self._memory - _reserved_bytes(self._memory)
         return MemorySearch(self._problem, memory, self._decided_after, self._threads, self._footprints)
@@ -145,6 +166,7 @@ class ResumableSearch:
         return DiskSearch(self._problem, memory, self._store, self._footprints, self._decided_after is not None)
 
     def _move_to_disk(self, search: MemorySearch) -> None:
+        self._is_consistent = False
         # The search in memory is alive until it has been copied, so only the reserve is free.
         on_disk = self._disk_search(_reserved_bytes(self._memory))
         on_disk.take_over(complete_levels(search), level_start_of(search))
@@ -152,6 +174,8 @@ class ResumableSearch:
         self._on_disk = on_disk
         self._in_memory = None
         on_disk.set_memory_limit(self._memory)
+        self._is_consistent = True
+        self._saved_at = -inf  # a save is due, since Ctrl-C rarely finds a search on disk between two slices
 
     def _drop_saved_levels(self) -> None:
         if self._checkpoint is not None:
@@ -197,8 +221,10 @@ class ResumableSearch:
                 self._levels.append(self._checkpoint.store.write(search.words, level_blocks(search, level)))
             self._checkpoint.commit_levels(self._levels, level_start_of(search).as_dict())
         elif self._on_disk is not None and self._on_disk.can_save:
+            self._is_consistent = False
             saved = self._on_disk.snapshot()
             self._checkpoint.commit({"kind": "disk", "search": saved}, self._on_disk.files)
+            self._is_consistent = True
         else:
             return
 

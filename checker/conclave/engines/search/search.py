@@ -234,5 +234,8 @@ class PersistentSearch(SearchDriver, Protocol):
     def has_checkpoint(self) -> bool:
         """Whether there is a checkpoint to resume from."""
 
+    def save_at_stop(self) -> None:
+        """Bring the checkpoint up to date after Ctrl-C or a time limit, if the search can resume from this point."""
+
     def close(self, is_done: bool) -> None:
         """Release all resources. If ``is_done``, the checkpoint is removed too."""

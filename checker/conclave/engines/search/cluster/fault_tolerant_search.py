@@ -85,6 +85,9 @@ class FaultTolerantSearch:
     def replace_code(self, step: int, check: int) -> None:
         """Do nothing: local code addresses are meaningless on other machines."""
 
+    def save_at_stop(self) -> None:
+        """Do nothing: an interrupt may leave the workers in the middle of an exchange."""
+
     def close(self, is_done: bool) -> None:
         with self.resources:
             self.current.workers.close()
