@@ -123,7 +123,8 @@ def test_the_leader_before_the_excerpt_is_shown(tmp_path: Path, system: str, pat
         _, result = judged(sample, {"a": [match.string]}, tmp_path / str(number))
         first, leader = result.leads[0], match.groupdict().get("leader", "a")
         is_writer = len(re.findall(rf"\b{leader}\b", match.string)) > 1
-        assert first.is_implied and first.leader == ("a" if is_writer else leader), match.string
+        is_named_after_file = is_writer and f"I am {leader}" not in match.string
+        assert first.is_implied and first.leader == ("a" if is_named_after_file else leader), match.string
         assert first.end or "leader" in match.groupdict()
     assert places
 

@@ -101,6 +101,7 @@ class LogFormat:
     members: the groups that name one or more members, separated by spaces.
     addressed: the groups in ``members`` that do not prove that the member is running.
     nobody: names that denote no member.
+    has_member_names: whether the logged IDs are names that people chose, which say more than those of the files.
     model: the shipped model of the system.
     prepare: adds fields that depend on other lines, such as ``group``.
     older: for each unsupported version, a text that completes "in the wording of", and a pattern of its lines.
@@ -114,6 +115,7 @@ class LogFormat:
     members: tuple[str, ...] = ()
     addressed: tuple[str, ...] = ()
     nobody: tuple[str, ...] = ("0", "-1")
+    has_member_names: bool = False
     model: str = ""
     prepare: Callable[[ByFile], ByFile] | None = None
     older: Mapping[str, str] = field(default_factory=dict)

@@ -59,7 +59,7 @@ def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
     """
     labels = _labels(files)
     parts = _split_by_writer(files, labels)
-    names = _member_names(parts, labels)
+    names = {member: member for member in parts} if log_format.has_member_names else _member_names(parts, labels)
     by_member = {
         names[member]: [_with_member_names(log_format, entry, names) for entry in _merge_files(by_file.values())]
         for member, by_file in parts.items()

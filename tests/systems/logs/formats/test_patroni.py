@@ -52,3 +52,25 @@ def test_a_damaged_line_is_named(tmp_path: Path) -> None:
         [str(path) for path in changed(tmp_path, "pg3", "promoted self to leader", "promoted self to").glob("*")]
     ).read()
     assert [Path(line.file).stem for line in logs.unread] == ["pg3"]
+
+
+def test_a_member_has_the_name_that_its_lines_give(tmp_path: Path) -> None:
+    for path in LOGS.glob("*.log"):
+        (tmp_path / f"copy-of-{path.name}").write_text(path.read_text())
+    assert sorted(explained(tmp_path).logs.nodes) == ["pg1", "pg2", "pg3"]
+
+
+@pytest.mark.parametrize(
+    "reason",
+    [
+        "demoted self because failed to update leader lock in DCS",
+        "demoting self because I do not have the lock and I was a leader",
+        "Demoting self because watchdog could not be activated",
+        "switchover: demoting myself",
+    ],
+)
+def test_the_reason_for_a_demotion_is_quoted_although_no_election_follows(tmp_path: Path, reason: str) -> None:
+    messages = ["no action. I am (db), the leader with the lock", reason, reason]
+    lines = [f"2026-01-01 10:00:0{k},000 INFO: {message}\n" for k, message in enumerate(messages)]
+    (tmp_path / "patroni.log").write_text("".join(lines))
+    assert explained(tmp_path).logs.notes == (f'db says "{reason}" ({tmp_path}/patroni.log:2)',)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
+from conclave.semantics.traces.trace_text import printable
 from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
@@ -21,6 +22,12 @@ I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
 """Up to version 2.0 the line names no member, and 2.1 has several wordings."""
 
 PROMOTED = r"promoted self to (?:a standby )?leader"
+DEMOTION = (
+    r"[Dd]emot(?:ed|ing) self (?:because|after) .+|Demoting primary during .+"
+    r"|(?:manual |scheduled )?(?:failover|switchover): demoting myself"
+)
+"""The words in which a member says why it demotes itself."""
+
 PATTERNS = {
     "lead": rf"{I_AM}the (?:standby )?leader with the lock",
     "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
@@ -40,8 +47,9 @@ PATTERNS = {
     "behind": r"because i am not the healthiest node",
     "unfit": r"not healthy enough for leader race",
     "barred": r"because I am not allowed to (?:promote|become primary)",
-    IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
-    r"|Demoting primary during|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
+    "reason": DEMOTION,
+    IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)"
+    r"|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
 }
 KEYWORDS = (
     "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
@@ -60,7 +68,7 @@ MIN_TAKEOVER_SECONDS = 1.0
 
 
 class _PatroniParser(EventParser):
-    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails")
+    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails", "reason")
 
     def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
@@ -232,6 +240,17 @@ def _describe_contention(members: MemberLogs) -> str:
     return ""
 
 
+def _describe_demotions(members: MemberLogs) -> Iterator[str]:
+    """Quote each reason that a member gives for a demotion, with the first line that gives it."""
+    for name, entries in members.entries.items():
+        quotes: dict[str, str] = {}
+        for line in (entry.line for entry in entries):
+            if match := re.search(DEMOTION, line.message):
+                reason = match[0].replace("demoted", "demoting")  # one demotion may be logged in both tenses
+                quotes.setdefault(reason, f'{name} says "{printable(match[0])}" ({line.location})')
+        yield from quotes.values()
+
+
 def _read(members: MemberLogs) -> Logs:
     parsers = []
     implied = _implied_takeovers(members)
@@ -252,7 +271,8 @@ def _read(members: MemberLogs) -> Logs:
 
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
-    return replace(logs, needs_order=True, hint=_describe_contention(members))
+    notes = (*logs.notes, *_describe_demotions(members))
+    return replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
 
 
 def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
@@ -275,6 +295,7 @@ FORMAT = LogFormat(
     _read,
     members=("me", "leader", "owner"),
     nobody=("None",),
+    has_member_names=True,
     model="patroni",
     prepare=lambda files: {file: list(_with_leaders(entries)) for file, entries in files.items()},
 )

@@ -56,6 +56,8 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
             case "renewal_fails":
                 yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop
+            case "reason":
+                continue  # other lines show the demotion itself
             case "owner" if entry.fields["owner"] != "None":
                 yield Act(ActKind.IMPLY, line, other=entry.fields["owner"])
             case "lose":
