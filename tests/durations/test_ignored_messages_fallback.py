@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from conclave import check
 from conclave.checking.adapters.explorer import dropping
 from conclave.checking.asking.log import recording
 from conclave.checking.run_engine import run_engine
@@ -169,3 +170,12 @@ def test_a_model_can_notice_a_stall_at_an_ignored_message(condition: str) -> Non
     is_blind = condition == "True"
     assert run.verdict("never slow").outcome is (Outcome.HOLDS if is_blind else Outcome.VIOLATED)
     assert drops_messages(run) == is_blind
+
+
+@pytest.mark.parametrize("engine", ["auto", "explorer"])
+def test_zones_keep_all_messages_if_the_user_names_the_explorer(engine: str, monkeypatch) -> None:
+    monkeypatch.setattr("conclave.checking.adapters.explorer.zones.check.threshold", lambda usual, low: low)
+    durations = {"period": 100, "shortest": 1000, "longest": 2000, "latency": 5}
+    run = check("raft-timed", n=3, slow_links=0, properties="uniqueness", bounded=True, engine=engine, **durations)
+    assert run.verdict("uniqueness").extent.unit == "zone"
+    assert drops_messages(run) == (engine == "auto")

@@ -31,6 +31,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     _validate_options(request, name)
     if name in (AUTO, POR):
         request = replace(request, may_drop_messages=True)
+    elif request.is_single:  # the user has chosen this engine, perhaps for a second opinion
+        request = replace(request, zones_may_drop_messages=False)
 
     def plan(scope: Request, ask: Ask) -> Run:
         return follow_plan(scope, name, ask, run_engine)

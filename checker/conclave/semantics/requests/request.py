@@ -96,6 +96,8 @@ class Request:
     """Whether a synchronous model is checked with competing candidates, too. Only a cross-check leaves them out."""
     may_drop_messages: bool = False
     """Whether a long search of the explorer may skip the messages that nodes ignore, and so count fewer states."""
+    zones_may_drop_messages: bool = True
+    """The same for a search of zones. Suites and comparisons record no numbers of zones, so they allow it, too."""
     is_follow_up: bool = False
     """Whether it is a further question of a check, which knows already what is vacuous."""
     ends_growth: bool = True

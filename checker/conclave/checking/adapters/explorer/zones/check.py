@@ -255,7 +255,8 @@ class _ZoneCheck:
         has_backlogs = bool(self._model.parameters[SLOW_LINKS] or self._automaton.timing.pauses)
         is_large = self._search.fields.stored > threshold(4 * _MANY_ZONES, low=0)
         budget.has_many_zones = True
-        budget.drops_messages |= has_backlogs or is_large or not self._model.counting
+        if self._request.zones_may_drop_messages:
+            budget.drops_messages |= has_backlogs or is_large or not self._model.counting
         if before == (budget.has_many_zones, budget.drops_messages):
             return False
 
