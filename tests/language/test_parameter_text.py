@@ -8,7 +8,8 @@ from conclave import UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.semantics.results.scope_text import describe_faults, describe_scope
+from conclave.semantics.results.scope_text import Method, describe_faults, describe_scope, setting_of
+from tests.checking.scopes.test_easier import FOLDS
 
 
 def test_arguments_and_tables_mean_the_same() -> None:
@@ -63,3 +64,9 @@ def test_where_supplies_default_parameters() -> None:
         where = {"n": 5, "losses": "unlimited"}
 
     assert parse_parameters(Long, ["n=4"]) == {"n": 4, "losses": UNLIMITED}
+
+
+@pytest.mark.parametrize(("drift", "latency"), [(0.6, 7), (2, 0.5), (2, 7)])
+def test_drift_is_among_the_faults_with_a_tick_of_any_length(drift: float, latency: float) -> None:
+    model = FOLDS(drift=drift, latency=latency, slow_links=0)
+    assert setting_of(model, Method.PARTIAL).faults == (f"at most {drift} units of drift",)

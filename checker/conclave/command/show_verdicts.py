@@ -19,7 +19,7 @@ from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import describe_weaker
+from conclave.semantics.results.weaker import describe_delays, describe_weaker
 from conclave.semantics.traces.trace_text import format_length, printable
 
 _PLACES = {Outcome.MODEL_ERROR: -1, Outcome.VIOLATED: 1, Outcome.UNKNOWN: 2, Outcome.HOLDS: 3}
@@ -71,7 +71,7 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     for verdict in listed:
         status = colorize(verdict.outcome.value, verdict.outcome)
         if verdict.weaker:
-            status += f"; {describe_weaker(verdict.weaker)}"
+            status += f"; {describe_weaker(verdict.weaker, describe_delays(result.model))}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
             status += _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict)
         if is_shipped(result):

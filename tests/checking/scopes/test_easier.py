@@ -63,19 +63,19 @@ def at_once(monkeypatch):
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
 
 
-def checked(model, longest: int, is_endless: bool = True):
+def checked(model, longest: int, is_endless: bool = True, remedy: str = "choose smaller parameters"):
     """Check on a machine on which stalls above ``longest`` take forever, or more than its memory."""
     lines = []
 
     def ask(request, engine):
-        if not request.model.slow_links or longest_stall(request.model) <= longest:
+        if not (request.model.slow_links or request.model.pauses) or longest_stall(request.model) <= longest:
             return dispatch(request, engine)
         with interruptible(request.deadline):
             while is_endless:
                 request.on_progress(Progress(""))
                 check_deadlines()
                 time.sleep(0.01)
-        return all_unknown(request, engine, Stop(Cause.MEMORY, "out of memory; choose smaller parameters"))
+        return all_unknown(request, engine, Stop(Cause.MEMORY, f"out of memory; {remedy}"))
 
     with patch("conclave.checking.run_engine.dispatch", ask):
         return run_engine(Request(model, is_single=True, on_easier_answer=lines.append), "explorer"), lines
@@ -170,3 +170,16 @@ def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int, 
     polls = ended_at(-1)
     for last in {0, 1, *(polls >> k for k in range(1, 8, 2))}:
         ended_at(last)
+
+
+def test_shorter_pauses_are_not_called_stalls() -> None:
+    result, lines = checked(FOLDS(pauses=1, slow_links=0), longest=101, is_endless=False)
+    text = verdicts_text(result)
+    assert lines[0].startswith("for pauses up to 101: ")
+    assert "holds for pauses up to 101" in text and "stalls" not in text
+
+
+def test_a_remedy_names_a_parameter_once() -> None:
+    remedy = "add slow_links=0, which stops checking late messages, or choose smaller parameters"
+    result, _ = checked(FOLDS(), longest=0, is_endless=False, remedy=remedy)
+    assert result.verdict("recovery").reason == "out of memory; give slow_links=0, which has an answer"

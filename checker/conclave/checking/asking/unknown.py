@@ -12,6 +12,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 
+NO_STALLS = "add slow_links=0, which stops checking late messages"
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
 

@@ -8,19 +8,20 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause
-from conclave.checking.asking.unknown import SMALLER
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import WeakerAnswer, describe_scope
+from conclave.semantics.results.weaker import WeakerAnswer
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace_text import join_with_and
 
@@ -94,11 +95,18 @@ class Answers:
         for verdict in unknown:
             answers = self.weaker.get(verdict.property, [])
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
-            remedy = SMALLER if tried is None else f"give {tried.assignments}, which has an answer"
-            yield Weaker(verdict.property, strongest, verdict.reason.replace(SMALLER, remedy))
+            reason = verdict.reason if tried is None else _with_tried_remedy(verdict.reason, tried)
+            yield Weaker(verdict.property, strongest, reason)
 
 
-def describe_answers(scope: EasierScope, verdicts: Sequence[Verdict]) -> str:
+def _with_tried_remedy(reason: str, tried: WeakerAnswer) -> str:
+    """Replace the general remedies in ``reason`` by the parameters that are known to have an answer."""
+    if SLOW_LINKS in tried.parameters and SMALLER in reason:
+        reason = reason.replace(f"{NO_STALLS}, or ", "")
+    return reason.replace(SMALLER, f"give {tried.assignments}, which has an answer")
+
+
+def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:
     """Return a line on what an easier scope has decided, or "". It names a minor property only if that fails."""
     shown = [verdict for verdict in verdicts if verdict.property in MAIN_PROPERTIES] or verdicts
     clauses = [f"{one.property} is violated" for one in verdicts if one.outcome is Outcome.VIOLATED]
@@ -109,7 +117,7 @@ def describe_answers(scope: EasierScope, verdicts: Sequence[Verdict]) -> str:
         holding.setdefault(f" {describe_cutoffs(limits)}" if limits else "", []).append(verdict.property)
     clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
     clauses += [f"longest time without a leader: {one.failover}" for one in shown if one.failover is not None]
-    return f"{describe_scope(scope.changes)}: {'; '.join(clauses)}" if clauses else ""
+    return f"{title}: {'; '.join(clauses)}" if clauses else ""
 
 
 def _is_branching(request: Request, verdict: Verdict) -> bool:

@@ -33,7 +33,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.results.weaker import describe_scope
+from conclave.semantics.results.weaker import describe_delays, describe_scope
 
 Plan = Callable[[Request, Ask], Run]
 """Takes one scope to its final verdicts."""
@@ -242,7 +242,8 @@ class EasierScopes:
         if not any(verdict.bounded_by in easier for verdict in result.bounded.values()):
             return result
         stall = f"{LONGEST_STALL}={longest_stall(self._request.model)}"
-        return decide(result, [f"the search of longer stalls has not ended; to go on with them, give {stall}"])
+        delays = describe_delays(self._request.model)
+        return decide(result, [f"the search of longer {delays} has not ended; to go on with them, give {stall}"])
 
     # The workers.
 
@@ -294,12 +295,13 @@ def _answer(request: Request, scopes: list[EasierScope], check: Callable[[Reques
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
             question = replace(request, model=scope.model(request.model))
+            title = describe_scope(scope.changes, describe_delays(request.model))
             # The smaller ones are not in order, so one that is too large must leave time for the next.
-            with asking_all(describe_scope(scope.changes)):
+            with asking_all(title):
                 found = check(question if scope in shorter_stalls(request.model) else as_search(question))
             if any(verdict.lacked_resources for verdict in found.verdicts):
                 too_large.append(scope)
-            if line := describe_answers(scope, found.verdicts):
+            if line := describe_answers(title, found.verdicts):
                 yield report(scope, found, line)
             if line and scope.stall is not None:
                 yield report(scope, decide(found, any_stall(request, found, MAX_ZONES)), "")

@@ -12,7 +12,7 @@ from random import Random
 from typing import TYPE_CHECKING
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import SMALLER
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model, RuleAction, State
@@ -119,7 +119,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     if not Traits.of(model).has_editable_rules:
         return more + SMALLER
     if _has_slow_links(model):
-        more += f"add {SLOW_LINKS}=0, which stops checking late messages, or "
+        more += f"{NO_STALLS}, or "
     search = exploration.sample_search
     if search is None or search.depth < 3:
         return more + SMALLER

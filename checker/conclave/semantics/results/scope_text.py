@@ -8,8 +8,10 @@ model may have replaced the rule, or use the name for something else.
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum
+from fractions import Fraction
 from typing import NamedTuple
 
+from conclave.base.exact import exact
 from conclave.base.numerals import plural
 from conclave.language.classes.overriding import suppressed_steps
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
@@ -194,12 +196,17 @@ def effective_faults(model: Model) -> list[str]:
         steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
         steps = [step for step in steps if step in lost or rules[step].kind is RuleKind.FAULT]
         obeys = [
-            step in rules and rules[step].bound == name and (step not in lost or lost[step].is_intentional)
+            step in rules and _obeys(rules[step], name) and (step not in lost or lost[step].is_intentional)
             for step in steps
         ]
         if any(obeys) or not (steps or is_shadowed(cls, name) or is_leftover_parameter(cls, name)):
             names.append(name)
     return names
+
+
+def _obeys(fault: Rule, budget: str) -> bool:
+    """Return whether ``budget`` limits the fault. Drift in fractions of a unit is no count, so it has no ``bound``."""
+    return fault.bound == budget or (budget == "drift" and belongs_to_environment(fault))
 
 
 def absent_faults(model: Model) -> list[str]:
@@ -208,13 +215,14 @@ def absent_faults(model: Model) -> list[str]:
     return [many for name, (_, many) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
 
 
-def _describe_budget(budget: int, name: str) -> str:
+def _describe_budget(budget: int | Fraction, name: str) -> str:
     singular, many = _FAULTS[name]
     if budget == UNLIMITED:
         return f"any number of {many}"
     if not budget:
         return ""
-    return f"at most {budget} {singular if budget == 1 else many}"
+    amount = exact(budget) if isinstance(budget, Fraction) else budget
+    return f"at most {amount} {singular if budget == 1 else many}"
 
 
 def _describe_early_timeouts(model: Model) -> str:

@@ -4,7 +4,11 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from conclave.base.exact import Time
+from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
+
+_STALLS = "stalls"
 
 
 class WeakerAnswer(NamedTuple):
@@ -19,14 +23,23 @@ class WeakerAnswer(NamedTuple):
         return _assignments(self.parameters)
 
 
-def describe_weaker(answers: Sequence[WeakerAnswer]) -> str:
+def describe_delays(model: Model) -> str:
+    """Return what ``longest_stall`` limits in a model: "stalls", "pauses", or "stalls and pauses"."""
+    timing = timing_of(model)
+    if not timing.pauses:
+        return _STALLS
+    can_stall = model.parameters.get(SLOW_LINKS) and any(map(timing.must_be_received, model.rules))
+    return "stalls and pauses" if can_stall else "pauses"
+
+
+def describe_weaker(answers: Sequence[WeakerAnswer], delays: str = _STALLS) -> str:
     """Return text such as "holds with crashes=1, and with n=4 (up to term 12)"."""
     groups: dict[tuple[bool, str], list[str]] = {}
     for answer in answers:
         scopes = groups.setdefault((answer.holds, answer.qualifier), [])
-        if answer.holds and LONGEST_STALL in answer.parameters:
+        if answer.holds and LONGEST_STALL in answer.parameters and delays == _STALLS:
             scopes.append(describe_scope({SLOW_LINKS: 0}))
-        scopes.append(describe_scope(answer.parameters))
+        scopes.append(describe_scope(answer.parameters, delays))
 
     clauses = []
     for (holds, qualifier), configurations in groups.items():
@@ -35,11 +48,11 @@ def describe_weaker(answers: Sequence[WeakerAnswer]) -> str:
     return "; ".join(clauses)
 
 
-def describe_scope(parameters: Mapping[str, Time]) -> str:
+def describe_scope(parameters: Mapping[str, Time], delays: str = _STALLS) -> str:
     if parameters == {SLOW_LINKS: 0}:
         return "without stalls"
     if LONGEST_STALL in parameters:
-        return f"for stalls up to {parameters[LONGEST_STALL]}"
+        return f"for {delays} up to {parameters[LONGEST_STALL]}"
     return f"with {_assignments(parameters)}"
 
 
