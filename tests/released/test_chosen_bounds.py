@@ -1,0 +1,31 @@
+"""Version 0.11.0 made no test of progress at a bound that it had chosen."""
+
+from pathlib import Path
+
+import pytest
+
+from conclave.command.common import EXIT_FAILED, EXIT_OK
+from tests.laws.test_chosen_bounds import LOCK
+from tests.released.test_durations import checked
+
+SUITE = """\
+model = "lock.py"
+[[configuration]]
+parameters = {{ n = 2 }}
+only = ["recovery"]
+recorded_with = "{version}"
+properties = ["recovery"]
+states = 64
+without_leader = "at least 100"
+limits = {{"*" = ["timing 0"]}}
+"""
+
+
+@pytest.mark.parametrize(("version", "status"), [("0.11.0", EXIT_OK), ("0.12.0", EXIT_FAILED)])
+def test_only_an_older_suite_may_expect_a_proof(version, status, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    Path("lock.py").write_text(LOCK)
+    Path("lock.toml").write_text(SUITE.format(version=version))
+    found, output = checked("lock", capsys)
+    assert found == status
+    assert "found unknown" in output
