@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache, partial
-from itertools import compress, count, groupby, islice, takewhile
+from itertools import compress, count, groupby, islice
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
@@ -95,6 +95,14 @@ _SAMPLE_WORK = 50_000
 
 _ATTEMPTS_PER_RULE = 3
 """How many instances of each rule are executed to collect mistakes."""
+
+
+class _SampleEnded(Exception):
+    """The search for mistakes has spent its work, perhaps within one instance of a rule."""
+
+
+def _end_sample() -> None:
+    raise _SampleEnded
 
 
 @activity(COMPILATION)
@@ -387,7 +395,10 @@ class Compiler:
 
         ``all_mistakes`` assumes too few constants, and a sample too many. Only a mistake that both find counts.
         """
-        suspects = Compiler(with_own_warnings(self.model)).all_mistakes(properties, _SAMPLE_WORK)
+        suspects = []
+        with suppress(_SampleEnded):
+            meter = Meter(_SAMPLE_WORK, _end_sample)
+            suspects = Compiler(with_own_warnings(self.model), meter=meter).all_mistakes(properties)
         if not suspects:
             return
 
@@ -404,10 +415,10 @@ class Compiler:
             if any(mistake.position == suspect.position for suspect in suspects):
                 raise
 
-    def all_mistakes(self, properties: list[Property], max_work: float = math.inf) -> list[ModelMistake]:
+    def all_mistakes(self, properties: list[Property]) -> list[ModelMistake]:
         """Collect the mistakes of a model that failed to compile, also those after the first or in dead branches.
 
-        Only a few instances of each rule are executed, and none after ``max_work``.
+        Only a few instances of each rule are executed.
         """
         self.mistakes = []
         self.dead_counters = DeadCounters(self.model, self.cells)
@@ -425,15 +436,15 @@ class Compiler:
         with suppress(ModelMistake):  # invalid claims are reported when properties are selected
             attempts += [partial(self.predicate, *atom) for atom in temporal_predicates(self.model)]
 
-        meter = self.cells.meter
-        end = meter.work + max_work
-        for attempt in takewhile(lambda _: meter.work < end, attempts):
+        for attempt in attempts:
             try:
                 attempt()
             except ModelMistake as mistake:
                 self.mistakes.append(mistake)
             except DeadCounterRead:
                 continue
+            except _SampleEnded:
+                break
         return [m for m in self.mistakes if m.position is None or not is_environment_file(m.position.file)]
 
     def _evaluator(self, context: Context) -> SymbolicExecution:
