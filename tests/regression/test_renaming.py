@@ -113,3 +113,66 @@ def test_diff(source: str, expected: int, latency: str, recorded: Path, tmp_path
 def test_a_dead_rule_is_not_taken_for_another_in_silence(recorded: Path, tmp_path: Path) -> None:
     _, output = check(SAME["idle"], recorded, tmp_path)
     assert "warning" in output and "taken for idle" in " ".join(output.split())
+
+
+SEAT = """\
+from conclave import *
+class Seat(Election):
+    claims = ("uniqueness",)
+    n = Param(2)
+    most = Param(2)
+    spare = Param(3)
+    leads = Map(Election.Node, bool)
+    spoke = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=None)
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(not self.leads[i] and not self.spoke[1 - i])
+        self.leads[i] = True
+        self.spoke[i] = True
+        self.net.send(i, 1 - i, None)
+    @receive(net)
+    def hear(self, i, sender, message):
+        pass
+    @invariant
+    def few(self):
+        return sum(self.leads[i] for i in self.Node) <= self.most
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+OTHER_READ = SEAT.replace("spoke[1 - i]", "leads[1 - i]")
+WITHOUT_SPOKE = re.sub(r".*spoke.*\n", "", OTHER_READ)
+NEW_PARAMETERS = SEAT.replace("most", "limit").replace("spare", "extra")
+SEAT_CHANGES = {
+    "all renamed": (NEW_PARAMETERS.replace("spoke", "said").replace("leads", "heads"), "all as expected"),
+    "other variable": (WITHOUT_SPOKE, "a weaker one"),
+    "other variable, renamed": (WITHOUT_SPOKE.replace("leads", "heads"), "a weaker one"),
+    "other variable, both renamed": (OTHER_READ.replace("spoke", "said").replace("leads", "heads"), "a weaker one"),
+    "raised": (SEAT.replace("most = Param(2)", "most = Param(3)").replace("most", "limit"), "but limit=3"),
+    "swapped": (NEW_PARAMETERS.replace("(2)\n    extra = Param(3)", "(3)\n    extra = Param(2)"), "but limit=3"),
+}
+
+
+@pytest.fixture(scope="module")
+def seat(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    suite = tmp_path_factory.mktemp("seat") / "suite.toml"
+    suite.with_name("old.py").write_text(SEAT)
+    suite.write_text('model = "old.py"\n[[configuration]]\nname = "a"\n')
+    assert command("check", str(suite), "--record")[0] == 0
+    return suite
+
+
+@pytest.mark.parametrize("change", SEAT_CHANGES)
+def test_a_renaming_hides_no_change_that_keeps_the_sizes(change: str, seat: Path, tmp_path: Path) -> None:
+    source, words = SEAT_CHANGES[change]
+    status, output = check(source, seat, tmp_path)
+    assert words in " ".join(output.split())
+    assert status == (change != "all renamed")
+
+
+def test_a_suite_without_names_says_what_it_takes_for_a_renaming(seat: Path, tmp_path: Path) -> None:
+    earlier = tmp_path / "earlier.toml"
+    earlier.write_text(re.sub(r"names = .*\n", "", seat.read_text()))
+    status, output = check(SEAT.replace("spoke", "said"), earlier, tmp_path)
+    assert status == 0
+    assert "said is taken for spoke" in " ".join(output.split())

@@ -27,13 +27,14 @@ from conclave.language.classes.bytecode import functions_of
 from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.source_positions import is_conclave_file, is_environment_file
 from conclave.language.model import Model
+from conclave.regression.suites.renaming import NAME, Renaming
 from conclave.semantics.frontend.source import FunctionSource, Origin, source_of
 from conclave.semantics.traces.author_code import AuthorCode
 
 _MAX_SHOWN = 20
 """Longer values count only in the digest."""
 _MAX_RENAMINGS = 50_000
-_NAME = re.compile(r"[^\W\d]\w*")
+_CHOSEN = re.compile(r"(?P<number>\w+)(?P<bound>(\[\d+\])* [<>] -?\d+)")
 _IGNORED_FIELDS = ("ctx", "kind", "type_comment", "annotation", "returns")
 
 
@@ -58,13 +59,13 @@ class BoundDefinition:
 
     def digest_with(self, renamed: Mapping[str, str]) -> str:
         code = (re.sub(r"(?:(?<=id=')|(?<=attr='))\w+", lambda m: renamed.get(m[0], m[0]), one) for one in self.code)
-        values = {_NAME.sub(lambda m: renamed.get(m[0], m[0]), name): value for name, value in self.values.items()}
+        values = {NAME.sub(lambda m: renamed.get(m[0], m[0]), name): value for name, value in self.values.items()}
         parts = [*sorted(code), *(f"{name}={value}" for name, value in sorted(values.items()))]
         return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:8]
 
     @property
     def unshown_names(self) -> list[str]:
-        return sorted(self.names - {"self", *_NAME.findall(str(self))})
+        return sorted(self.names - {"self", *NAME.findall(str(self))})
 
     def __str__(self) -> str:
         shown = [f"{name} = {value}" for name, value in sorted(self.values.items()) if len(value) <= _MAX_SHOWN]
@@ -102,18 +103,26 @@ class BoundFinder:
             if call.args and Origin(call.args[0], source.file).simplified_text(self.shown) == text:
                 yield source, call
 
-    def is_recorded_as(self, text: str, form: str) -> bool:
+    def is_chosen(self, text: str) -> bool:
+        """Return whether a bound is one that Conclave has chosen for a growing number, and so has no source."""
+        return _CHOSEN.fullmatch(text) is not None and not any(self.bounds(text))
+
+    def is_recorded_as(self, text: str, form: str, renaming: Renaming) -> bool:
         """Return whether a bound has the digest in ``form`` once its new names give way to those that are gone."""
         heading, _, description = form.partition(": ")
-        recorded = {*_NAME.findall(description)}
+        if self.is_chosen(text):
+            return _is_renamed_number(description, text, renaming)
+        recorded = {*NAME.findall(description)}
         paths = (_dotted(node) for source in self.sources for node in source.nodes if isinstance(node, ast.Attribute))
         in_use = {path[1] for path in paths if path[:1] == ["self"]}
         in_use.update(dir(self._model), dir(builtins), kwlist, *(source.local_names for source, _ in self.bounds(text)))
         for bound in (self.define(text), self.define(text, is_inlined=True)):
-            gone = sorted(recorded - bound.names - in_use - {*_NAME.findall(str(bound))})
+            gone = sorted(recorded - bound.names - in_use - {*NAME.findall(str(bound))})
             new = sorted(bound.names - recorded - {"self"})
             for chosen in islice(permutations(new, len(gone)), _MAX_RENAMINGS):
-                if heading.endswith(bound.digest_with(dict(zip(chosen, gone, strict=True)))):
+                old_names = dict(zip(chosen, gone, strict=True))
+                is_allowed = all(renaming.allows(old, name) for name, old in old_names.items())
+                if is_allowed and heading.endswith(bound.digest_with(old_names)):
                     return True
         return False
 
@@ -229,6 +238,15 @@ class BoundFinder:
             arguments = dict(zip(parameters, call.args, strict=False)) | {k.arg: k.value for k in call.keywords}
             if name in arguments:
                 yield caller, arguments[name]
+
+
+def _is_renamed_number(recorded: str, text: str, renaming: Renaming) -> bool:
+    """Return whether two chosen bounds, such as "view < 16" and "epoch < 16", differ only by a renaming."""
+    old = _CHOSEN.fullmatch(recorded)
+    new = _CHOSEN.fullmatch(text)
+    if old is None or new is None:
+        return False
+    return old["bound"] == new["bound"] and renaming.allows(old["number"], new["number"])
 
 
 def assigned(code: ast.AST) -> set[str]:

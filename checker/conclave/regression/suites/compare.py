@@ -243,15 +243,42 @@ def _summarize(verdict: Verdict) -> str:
 def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
     """A proof covers less if the model lowers a default, such as its number of crashes."""
     declared = result.model.declared_parameters
-    present = defaults_of(configuration, result.model, has_sizes=False) if configuration.defaults else {}
-    unrecorded = [value for name, value in present.items() if name not in configuration.defaults]
     values = declared_faults(result.model) | {
         name: declared[name].show(result.model.parameters[name]) for name in declared
     }
+    gone = {}
     for name, expected in configuration.defaults.items():
-        may_be_renamed = name not in values and (bool(configuration.sizes) or expected in unrecorded)
-        if name not in configuration.parameters and not may_be_renamed:
-            yield compared(Topic.COVERAGE, f"the default of {name}", expected, values.get(name, "no such parameter"))
+        if name not in values:
+            gone[name] = expected
+        elif name not in configuration.parameters:
+            yield compared(Topic.COVERAGE, f"the default of {name}", expected, values[name])
+    if gone:
+        yield from _renamed_default_entries(configuration, result, gone)
+
+
+def _renamed_default_entries(configuration: Configuration, result: Run, gone: Mapping[str, str]) -> Iterator[Entry]:
+    """Match the parameters that are ``gone`` with new ones that have the same values, in the same order."""
+    present = defaults_of(configuration, result.model, has_sizes=True)
+    added = {name: value for name, value in present.items() if name not in configuration.defaults}
+    later = list(added)
+    unmatched = {}
+    for name, expected in gone.items():
+        successor = next((other for other in later if added[other] == expected), None)
+        if successor is None:
+            unmatched[name] = expected
+        else:
+            del later[: later.index(successor) + 1]
+            del added[successor]
+
+    others = ", ".join(f"{name}={value}" for name, value in added.items())
+    for name, expected in unmatched.items():
+        entry = compared(Topic.COVERAGE, f"the default of {name}", expected, "no such parameter")
+        if others:
+            yield replace(entry, actual=f"{entry.actual}, but {others}")
+        elif configuration.sizes:
+            yield replace(entry, status=Status.EXCUSED, excuse="only the sizes guard what has replaced a parameter")
+        else:
+            yield entry
 
 
 def _skipped_runs(configuration: Configuration, result: Run) -> Iterator[Entry]:

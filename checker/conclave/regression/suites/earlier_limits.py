@@ -10,11 +10,12 @@ from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.regression.suites.bound_definitions import BoundFinder, assigned
 from conclave.regression.suites.limits import as_assumption
+from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.frontend.source import FunctionSource
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
-from conclave.semantics.results.limits import LimitKind
+from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.verdict import Verdict
 
 _MAX_LENGTH = 40
@@ -56,11 +57,26 @@ def was_compared(assumption: Assumption, configuration: Configuration, recorded:
     return isinstance(assumption.kind, LimitKind)
 
 
-def in_present_form(recorded: Collection[str], verdict: Verdict, model: Model) -> list[str]:
+def in_present_form(recorded: Collection[str], verdict: Verdict, model: Model, renaming: Renaming) -> list[str]:
     """Translate the limits of 0.7.0. A bound counts as recorded if that version would write it so, or if renamed."""
     bounds = [limit for limit in verdict.limits if limit.kind is LimitKind.WITHIN]
     same = [limit for limit in bounds if _has_earlier_form(model, limit.text, recorded)]
+    same += _renamed_bounds(bounds, recorded, model, renaming)
     return [*map(_present_form, recorded), *(as_assumption(limit, model).stored for limit in same)]
+
+
+def _renamed_bounds(
+    bounds: list[Limit], recorded: Collection[str], model: Model, renaming: Renaming
+) -> Iterator[Limit]:
+    """Yield the bounds that are recorded under other names. A recorded number accounts for only one chosen bound."""
+    forms = [form for form in recorded if form.startswith("within ")]
+    for limit in bounds:
+        finder = BoundFinder(model)
+        form = next((form for form in forms if finder.is_recorded_as(limit.text, form, renaming)), None)
+        if form is not None:
+            yield limit
+            if finder.is_chosen(limit.text):
+                forms.remove(form)
 
 
 def _present_form(text: str) -> str:
@@ -72,8 +88,6 @@ def _present_form(text: str) -> str:
 
 
 def _has_earlier_form(model: Model, condition: str, recorded: Collection[str]) -> bool:
-    if any(BoundFinder(model).is_recorded_as(condition, form) for form in recorded if form.startswith("within ")):
-        return True
     if not any(re.match(rf"{re.escape(condition)}($|, where |, with definitions )", form) for form in recorded):
         return False
     # The definitions of actors, programs and shipped models are Conclave's own, and each version words them anew.

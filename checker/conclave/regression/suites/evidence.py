@@ -5,6 +5,7 @@ from typing import Any
 from conclave.base.deadline import Cause
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.classes.bytecode import is_user_class
+from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.model import Model
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
@@ -57,6 +58,11 @@ def declared_faults(model: Model) -> dict[str, str]:
         budgets = (party_argument(party, name, model) for party in model.declared_parties.values())
         counts[f"{name}_of_parties"] = ", ".join(str(budget) for budget in budgets if budget) or "0"
     return counts
+
+
+def uses_int(model: Model) -> bool:
+    """Return whether a model of rules has numbers without a declared range."""
+    return Traits.of(model).has_editable_rules and Size(INT_SIZE) in open_sizes(model)
 
 
 def skipped_properties(configuration: Configuration, result: Run) -> list[str]:

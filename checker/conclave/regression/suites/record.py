@@ -14,11 +14,13 @@ import os
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION
 from conclave.regression.suites.compare import (
     bounds_entry,
@@ -30,10 +32,11 @@ from conclave.regression.suites.compare import (
 from conclave.regression.suites.dead_rules import dead_rules
 from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
 from conclave.regression.suites.limits import count_zones
+from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
 from conclave.regression.suites.toml_editing import LIMITS, KeyPath, edited, set_names, set_value
-from conclave.regression.suites.weaker_proofs import limits_entry
+from conclave.regression.suites.weaker_proofs import limits_entry, unbounded_entry
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
@@ -53,7 +56,7 @@ class _Change(NamedTuple):
     def _format(self, value: Any) -> str:
         if value is None:
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
-        if self.path[0] in ("properties", "replay", "limits"):
+        if self.path[0] in ("properties", "replay", "limits", "names", "unbounded"):
             return ", ".join(value) or "none"
         if self.path in (("defaults", LONGEST_STALL), ("defaults", RESOLUTION)) and value == str(AUTOMATIC):
             return "auto"
@@ -159,7 +162,7 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
     entries = document["configuration"]
     for result in checked:
         for place, _, new in _changes(result):
-            if place in (("never",), ("properties",), ("skipped",)):
+            if place in (("never",), ("properties",), ("skipped",), ("unbounded",)):
                 set_names(entries[result.configuration.index], place[0], new or ())
             elif place == LIMITS:
                 set_value(entries[result.configuration.index], place, {})
@@ -266,6 +269,10 @@ def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
     limits = limits_entry(configuration, result)
     has_sizes = configuration.engine == EXPLORER and not count_zones(result)
     defaults = defaults_of(configuration, result.model, has_sizes)
+    if is_user_class(type(result.model)) and Traits.of(result.model).has_editable_rules:
+        names = names_entry(result.model, chain(*limits.values()))
+        unbounded = unbounded_entry(result) if has_sizes else []
+        configuration = replace(configuration, names=names, unbounded=tuple(unbounded))
     if has_sizes and configuration.limits is None:
         return replace(configuration, limits=limits or None, defaults=defaults)
 
@@ -297,12 +304,12 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
 
     expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
     expect |= {("expect", name): NO_VIOLATION_FOUND for name in config.unrefuted}
-    evidence = table("defaults") | table("options") | table("decided_by") | table("limits")
+    evidence = table("defaults") | table("options") | table("decided_by") | table("limits") | table("names")
     if config.limits == {}:
         evidence[LIMITS] = {}
     if config.replay:
         evidence["replay",] = list(config.replay)
-    keys = ("properties", "skipped", "never", "vacuous")
+    keys = ("properties", "skipped", "never", "vacuous", "unbounded")
     lists = {(key,): sorted({*names}) for key in keys if (names := getattr(config, key))}
     sizes: dict[KeyPath, Any] = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:

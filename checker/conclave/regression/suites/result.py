@@ -53,7 +53,9 @@ class SuiteResult:
     def _excuses(self) -> list[ModelWarning]:
         by_excuse: dict[str, list[str]] = {}
         for entry in self.ledger.having(Status.EXCUSED):
-            by_excuse.setdefault(entry.excuse, []).append(str(entry))
+            texts = by_excuse.setdefault(entry.excuse, [])
+            if str(entry) not in texts:
+                texts.append(str(entry))
 
         remedy = f"look at the new results, then record them: {self.configuration.record_command}"
         return [

@@ -19,6 +19,8 @@ A suite is a TOML file::
     replay = ["bug.json"]                 # saved runs, which are tried before any search
     decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
     limits = { uniqueness = ["…"] }       # what each proof assumes; a further entry is a difference
+    names = { rule = ["take"] }           # the names beside those in limits, which tell a renaming from a change
+    unbounded = ["uniqueness"]            # with sizes, the properties that hold for all values of an int
     defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
     wider = 16                            # searches so many times the limits of a ◐
@@ -75,7 +77,7 @@ _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
     "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", "without_leader",
-    "durations", "require_proof", *SIZES, *ENGINE_KEYS,
+    "durations", "require_proof", "names", "unbounded", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -124,6 +126,10 @@ class Configuration:
     durations: dict[str, str] = field(default_factory=dict)
     recorded_with: str = ""
     """The version under whose rules the results were recorded. Versions before 0.8.0 wrote none."""
+    names: dict[str, list[str]] = field(default_factory=dict)
+    """The model's names at the time of recording; see ``renaming.py``."""
+    unbounded: tuple[str, ...] = ()
+    """The properties whose proofs needed no bound on an ``int``."""
 
     @property
     def is_recorded(self) -> bool:
@@ -349,8 +355,15 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         without_leader=str(entry.get("without_leader", "")),
         durations={key: as_text(text, key, place) for key, text in get_table(entry, "durations", place).items()},
         recorded_with=_parse_version(entry, place_of),
+        names=_parse_names(entry, place_of("names")),
+        unbounded=tuple(map(normalize_property_name, get_names(entry, "unbounded", place_of("unbounded")))),
         **how,
     )
+
+
+def _parse_names(entry: dict[str, Any], place: str) -> dict[str, list[str]]:
+    groups = get_table(entry, "names", place)
+    return {group: list(get_names(groups, group, place)) for group in groups}
 
 
 def _require_distinct_properties(entry: dict[str, Any], place_of: Callable[[str], str]) -> None:

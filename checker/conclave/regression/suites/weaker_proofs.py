@@ -8,11 +8,13 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
-from conclave.regression.suites.evidence import is_unrefuted
+from conclave.regression.suites.evidence import is_unrefuted, uses_int
 from conclave.regression.suites.ledger import Entry, Ledger, Status, Topic, compared
 from conclave.regression.suites.limits import assumptions_of, count_zones
+from conclave.regression.suites.renaming import Renaming
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
+from conclave.semantics.results.cutoffs import HORIZON_KINDS, Cutoff, describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Run, Verdict
@@ -40,6 +42,17 @@ def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[st
     return {name: sorted(forms) for name, forms in table.items() if forms}
 
 
+def unbounded_entry(result: Run) -> list[str]:
+    """Return the list ``unbounded`` to record. Sizes miss a bound on an ``int`` that only a further search needs."""
+    if not uses_int(result.model):
+        return []
+    return [verdict.property for verdict in result.verdicts if verdict.is_proof and not _bounds_on_numbers(verdict)]
+
+
+def _bounds_on_numbers(verdict: Verdict) -> list[Cutoff]:
+    return [cutoff for cutoff in verdict.bounded_by if cutoff.kind in HORIZON_KINDS]
+
+
 def assumption_entries(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Entry]:
     """A new assumption is a difference, unless the version that recorded the suite did not store its kind."""
     name = verdict.property
@@ -51,13 +64,22 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     if name == "leader within" and limit is not None and may_lack_limit and not is_guarded:
         yield Entry(Topic.LIMITS, name, "nothing", f"{LEADER_WITHIN}={limit}", Status.UNRECORDED, name)
 
-    recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model)
+    if name in configuration.unbounded and (bounds := _bounds_on_numbers(verdict)):
+        yield compared(Topic.LIMITS, name, "a proof for all numbers", f"that it holds {describe_cutoffs(bounds)}", name)
+
+    renaming = Renaming(configuration.names, result.model)
+    recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model, renaming)
     if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
         recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
 
     with_limits = configuration.limits is not None and not configuration.sizes
     new = gained(_to_guard(configuration, verdict, result.model, with_limits), recorded)
-    new = [*_without_renamed(new, recorded, result.model)]
+    for one, changes in _renamed(new, recorded, result.model, renaming).items():
+        new = [other for other in new if other != one]
+        for old, present in changes.items():
+            if not renaming.is_recorded(old) and present in result.model.variables:
+                excuse = f"{present} is taken for {old}, renamed"
+                yield Entry(Topic.LIMITS, "a variable in limits", old, present, Status.EXCUSED, name, excuse=excuse)
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
@@ -67,19 +89,24 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
                 yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
 
 
-def _without_renamed(new: list[Assumption], recorded: list[str], model: Model) -> Iterator[Assumption]:
-    """A recorded assumption about a name that the model lacks accounts for one that says the same of another name."""
+def _renamed(
+    new: list[Assumption], recorded: list[str], model: Model, renaming: Renaming
+) -> dict[Assumption, dict[str, str]]:
+    """Return the assumptions that are recorded with names that the model lacks, and the present name of each."""
     names = {*dir(model), *model.variables}
     unused = [form.split() for form in recorded]
     unrecorded = names.difference(*unused)
+    renamed = {}
     for one in new:
+        candidates = unrecorded & {*one.subject.split()}
         for words in unused:
             changes = [(old, word) for old, word in zip_longest(words, one.stored.split()) if old != word]
-            if all(old and old not in names and word in unrecorded & {*one.subject.split()} for old, word in changes):
+            are_replaced = all(old and old not in names and word in candidates for old, word in changes)
+            if are_replaced and all(renaming.allows(old, word) for old, word in changes):
                 unused.remove(words)
+                renamed[one] = dict(changes)
                 break
-        else:
-            yield one
+    return renamed
 
 
 def without_unrecorded_assumptions(ledger: Ledger) -> Ledger:
