@@ -9,7 +9,8 @@ Start with ``versions.py``, which chooses among three methods. Runs are compared
   tests what the proof leaves out.
 - Runs that tell the versions apart: ``lockstep.py`` takes them, and ``aimed_runs.py`` steers them.
 
-``timing.py`` adds durations, assumptions, and the runs with more early timeouts.
+``timing.py`` adds durations, assumptions, and the runs with more early timeouts. If an ``int`` grows forever,
+``growing_numbers.py`` gives the proof a wide one, and the state graphs a bound.
 
 ``by_rules.py`` combines the last two, which need no graph. ``changed_models.py`` finds the versions in a Git
 repository, and ``old_tree.py`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``

@@ -11,29 +11,32 @@ is open, and ``obstacle`` says why.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import chain, zip_longest
 from random import Random
 from typing import NamedTuple
 
+from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.checking.questions import further_questions, uses_zones
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
-from conclave.language.data.sizes import open_sizes, resized, size_overrides, with_large_sizes
+from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE, open_sizes, resized, size_overrides, with_large_sizes
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
 from conclave.regression.comparing.aimed_runs import parting_runs, random_disagreements
 from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree
 from conclave.regression.comparing.equivalence import EquivalenceProver
+from conclave.regression.comparing.growing_numbers import Version, has_growing_numbers, wide_ints, with_real_numbers
 from conclave.regression.comparing.lockstep import InterpretedVersion, Lockstep
 from conclave.regression.comparing.miter import CompiledVersion, Miter
 from conclave.regression.comparing.observations import StateObserver, ValueTable, temporal_titles
+from conclave.semantics.compiler.number_uses import LongRange, RecordingTerms
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.native.compiled import compile_native
-from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.semantics.transitions.expr import Terms
@@ -194,6 +197,12 @@ class RuleComparison:
         for trace in self._until_found(old, parting_runs(old_code, new_code, initial)):
             self._go_on_from(old, trace)
 
+    def confirm(self, suspected: BehaviorDifference) -> None:
+        """Go on in lockstep from runs that tell bounded copies apart, which may be due to their bounds alone."""
+        for run, lockstep in ((suspected.only_new, self._new_leads), (suspected.only_old, self._old_leads)):
+            if run is not None:
+                self._go_on_from(lockstep.leader, run.trace)
+
     def _until_found(self, version: InterpretedVersion, traces: Iterator[Trace]) -> Iterator[Trace]:
         for _ in range(_MAX_AIMED_RUNS):
             with version.entered():
@@ -215,16 +224,65 @@ def _roomy(version: CompiledVersion) -> Model:
     return ignoring_dead_counters(with_large_sizes(model), forgotten)
 
 
-def control_differences(*sides: tuple[Request, EnterTree]) -> str:
-    """Return what may differ in two versions with zones, or "" for a proof. The larger of their sizes must suffice."""
-    sizes = dict(sorted(size for request, _ in sides for size in size_overrides(request.model).items()))
-    terms = Terms()
-    versions = []
+class RuleDifferences(NamedTuple):
+    """parts: what may differ, or "" for a proof.
+
+    int_size: if numbers grow forever, the proof covers those below this one.
+    """
+
+    parts: str
+    int_size: int | None = None
+
+
+def control_differences(*sides: Version) -> str:
+    """Return what may differ in two versions with zones, or "" for a proof."""
+    return rule_differences(*sides).parts
+
+
+def rule_differences(*sides: Version, is_wide: bool = True) -> RuleDifferences:
+    """Compare the rules of two searched versions in all states. The larger of their sizes must suffice.
+
+    is_wide: whether numbers that grow forever get the widest ``int`` that compiles, in place of that of the search.
+    """
+    real = []
+    timings = set()
     for request, entered in sides:
         with entered():
-            if not uses_zones(request) or further_questions(request.model):
-                return "their timing"
-            versions.append(CompiledVersion(control_copy(resized(request.model, sizes)), terms, request.properties))
+            real.append((replace(request, model=with_real_numbers(request.model)), entered))
+            timings.add((uses_zones(request), len(further_questions(request.model))))
+    if len(timings) > 1 or any(has_zones and questions for has_zones, questions in timings):
+        return RuleDifferences("their timing")
+
+    sizes = dict(sorted(size for request, _ in real for size in size_overrides(request.model).items()))
+    searched = [request.model for request, _ in sides]
+    if not has_growing_numbers(*searched):
+        return RuleDifferences(_differing_parts(real, sizes))
+    for wide in wide_ints(*searched) if is_wide else ():
+        with suppress(ModelMistake, LongRange):  # a message, a table or a loop has no room for such numbers
+            first, second = (_constants_beyond(side, sizes | wide) for side in real)
+            if first != second:
+                return RuleDifferences(f"the use of the number {min(first ^ second)}")
+            return RuleDifferences(_differing_parts(real, sizes | wide), wide[INT_SIZE])
+    return RuleDifferences(_differing_parts(real, sizes), sizes.get(INT_SIZE, INITIAL_SIZE))
+
+
+def _constants_beyond(side: Version, sizes: Mapping[str, int]) -> set[int]:
+    """Return the constants that no ``int`` reaches. A comparison with one leaves no trace in the expressions."""
+    terms = RecordingTerms()
+    _compiled(side, sizes, terms)
+    return {constant for constant in terms.constants if constant > sizes[INT_SIZE]}
+
+
+def _compiled(side: Version, sizes: Mapping[str, int], terms: Terms) -> CompiledVersion:
+    request, entered = side
+    with entered():
+        model = resized(request.model, sizes)
+        return CompiledVersion(control_copy(model) if uses_zones(request) else model, terms, request.properties)
+
+
+def _differing_parts(sides: Sequence[Version], sizes: Mapping[str, int]) -> str:
+    terms = Terms()
+    versions = [_compiled(side, sizes, terms) for side in sides]
     narrow, wide = sorted(versions, key=lambda version: len(version.system.places))
     if (names := embedded_variables(wide.system.model, narrow.system.model)) is None:
         return "their variables"

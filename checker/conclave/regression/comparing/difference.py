@@ -40,6 +40,7 @@ from conclave.regression.suites.limits import count_zones
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.cutoffs import HORIZON_KINDS
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace
@@ -266,16 +267,20 @@ class VersionChange:
         return not (self.is_none or decided or has_run or self.figures)
 
     def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:
-        """Yield (name, old, new) for each property whose outcome, vacuity or counterexample length has changed."""
+        """Yield (name, old, new) for each property whose outcome, mark, vacuity or length of run has changed."""
         old = {verdict.property: verdict for verdict in self.old.verdicts}
         new = {verdict.property: verdict for verdict in self.new.verdicts}
         has_lengths = not count_zones(self.old, self.new)
+        # The environment of actors and programs has limits that no model of rules has.
+        has_marks = Traits.of(self.old.model).has_editable_rules == Traits.of(self.new.model).has_editable_rules
         for name in dict.fromkeys([*old, *new]):
             before = old.get(name)
             after = new.get(name)
             if self.is_exhaustive:
                 if before is None or after is None or _key(before, has_lengths) != _key(after, has_lengths):
                     yield name, before, after
+                elif has_marks and _mark(before) != _mark(after):
+                    yield name, _first(before), _first(after)
             elif _has_other_outcome(before, after):
                 yield name, before, after
 
@@ -308,5 +313,15 @@ def _key(verdict: Verdict, with_length: bool) -> tuple[Outcome, int | None, bool
     length = None
     if with_length and verdict.trace is not None and verdict.trace.loop_start is None:
         length = None if verdict.needs_wider_limits else verdict.trace.depth
-    first = verdict if verdict.narrower is None else verdict.narrower
-    return verdict.outcome, length, first.vacuous is not None
+    return verdict.outcome, length, _first(verdict).vacuous is not None
+
+
+def _mark(verdict: Verdict) -> tuple[bool, bool]:
+    """Return whether a verdict has a ◐, and whether a bound on numbers is among the reasons."""
+    kinds = {cutoff.kind for cutoff in _first(verdict).bounded_by}
+    return bool(kinds), bool(kinds & HORIZON_KINDS)
+
+
+def _first(verdict: Verdict) -> Verdict:
+    """Return the verdict within its first limits, which do not depend on the machine."""
+    return verdict if verdict.narrower is None else verdict.narrower

@@ -22,6 +22,7 @@ from conclave.regression.comparing.difference import (
     VersionChange,
     behavior_difference,
 )
+from conclave.regression.comparing.growing_numbers import has_growing_numbers
 from conclave.regression.suites.limits import assumptions_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
@@ -71,7 +72,8 @@ def _if_it_fits(request: Request, budget: int, entered: EnterTree) -> Request | 
         model = next((one.model for one in further_questions(request.model) if one.budget == budget), request.model)
         sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), max_states=_MAX_STATES)
         result = call_on_large_stack(lambda: dispatch(sizing, EXPLORER))
-    return replace(request, model=result.model) if result.is_complete else None
+    fits = result.is_complete and not has_growing_numbers(result.model)
+    return replace(request, model=result.model) if fits else None
 
 
 def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:

@@ -5,6 +5,7 @@
 3. A proof with invariants, and runs that are aimed at the rules that differ.
 4. The verdicts of the default engine, and the state graphs after all if they may fit.
 With zones, the verdicts come first, then a proof, and last a short attempt with ticks.
+If an ``int`` grows forever, the verdicts are followed by a proof for wide numbers, by runs, and by bounded graphs.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.base.numerals import plural
+from conclave.base.numerals import format_count, plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.questions import (
@@ -35,13 +36,24 @@ from conclave.language.data.sizes import describe_sizes, open_sizes, resized, si
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
-from conclave.regression.comparing.by_rules import RuleComparison, control_differences
+from conclave.regression.comparing.by_rules import (
+    RuleComparison,
+    RuleDifferences,
+    control_differences,
+    rule_differences,
+)
 from conclave.regression.comparing.difference import (
     BehaviorDifference,
     EnterTree,
     Figure,
     VersionChange,
     behavior_difference,
+)
+from conclave.regression.comparing.growing_numbers import (
+    Version,
+    has_growing_numbers,
+    search_with_equal_bounds,
+    with_real_numbers,
 )
 from conclave.regression.comparing.observations import check_observed
 from conclave.regression.comparing.probabilities import (
@@ -58,6 +70,7 @@ from conclave.regression.comparing.timing import (
     left_out_above,
     with_measured_durations,
 )
+from conclave.regression.suites.evidence import uses_int
 from conclave.regression.suites.limits import bounds_of, count_zones
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.subject import Traits
@@ -76,6 +89,7 @@ SMALL_SYSTEM = 20_000
 _FIRST_STEPS = 300
 _LATER_STEPS = 20_000
 _GLANCE_RUNS = 2000
+_MORE_SECONDS = "more --seconds may find a run that shows it"
 
 # Without a time limit, each method has its own. With one, it has a share of the time that is left.
 _PROOF_SECONDS = 60.0
@@ -178,6 +192,8 @@ class _Comparison:
         change = self._change(before, after, BehaviorDifference(), figures=figures)
         if not change.is_none or any(changed_durations(self._old.model, self._new.model)):
             return change
+        if has_growing_numbers(before.model, after.model):
+            return self._with_growing_numbers(change, _GLANCE_SECONDS)
 
         old = replace(self._old, model=before.model)
         new = replace(self._new, model=after.model)
@@ -191,8 +207,69 @@ class _Comparison:
             self._new = replace(self._new, deadline=self._old.deadline)
             if not (by_ticks := self._by_states(before, after)).is_unknown:
                 return by_ticks
-        reason = f"the verdicts agree, but these may differ: {parts}; more --seconds may find a run that shows it"
+        reason = f"the verdicts agree, but these may differ: {parts}; {_MORE_SECONDS}"
         return replace(change, difference=BehaviorDifference(unknown=reason))
+
+    # With numbers that grow forever.
+
+    def _with_growing_numbers(self, change: VersionChange, seconds: float) -> VersionChange:
+        """Add the comparison of behavior to that of the verdicts. ``seconds`` is the time for the state graphs."""
+        if self._found is not None or not change.is_none:
+            return replace(change, difference=self._found or change.difference)
+        if not change.old.is_complete or not change.new.is_complete:
+            return replace(change, difference=BehaviorDifference(unknown="a run has a model error: fix it first"))
+
+        wide = self._rule_differences(change, is_wide=True)
+        if not wide.parts:
+            assert wide.int_size is not None
+            evidence = f"rules, properties and durations agree for numbers below {format_count(wide.int_size)}"
+            return self._with_evidence(change, evidence, change.old)
+
+        bounded = self._by_bounded_states(change, seconds)
+        if bounded.is_none and not self._rule_differences(change, is_wide=False).parts:
+            reason = f"the versions agree for small numbers, but with larger ones they may differ in {wide.parts}"
+        elif bounded.is_none or bounded.figures:
+            return bounded
+        else:
+            reason = f"the verdicts agree, but these may differ: {wide.parts}; {_MORE_SECONDS}"
+
+        if self._rules is None:
+            self._compile(self._old.model, self._new.model)
+        self._attempt(lambda rules: rules.confirm(bounded.difference), _SEARCH_SECONDS)
+        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _GLANCE_SECONDS)
+        return replace(change, difference=self._found or BehaviorDifference(unknown=reason))
+
+    def _rule_differences(self, change: VersionChange, is_wide: bool) -> RuleDifferences:
+        versions = self._searched_versions(change.old, change.new)
+        limit = self._processor_limit(_PROOF_SECONDS, 2 / 3)
+        with suppress(GaveUp), interruptible(self._deadline), interruptible(limit):
+            return call_on_large_stack(lambda: rule_differences(*versions, is_wide=is_wide))
+        return RuleDifferences("their rules")
+
+    def _by_bounded_states(self, change: VersionChange, seconds: float) -> VersionChange:
+        """Compare the graphs up to a bound. A run that only one of them has is not yet a difference of the versions."""
+        budget = {"deadline": self._limit(seconds, 2 / 3), "max_states": FEW_STATES}
+        versions = self._searched_versions(change.old, change.new, **budget)
+        with suppress(GaveUp, ModelMistake), interruptible(self._deadline):
+            before, after = call_on_large_stack(lambda: search_with_equal_bounds(*versions))
+            if before.is_complete and after.is_complete and not change.undecided():
+                (old, _), (new, _) = self._searched_versions(before, after, **budget)
+                difference = behavior_difference(old, new, self._visible, self._in_old, self._in_new)
+                change = self._with_evidence(change, _evidence_of_states(before, after), before)
+                return self._with_probabilities(replace(change, difference=difference), old, new)
+        return replace(change, difference=BehaviorDifference(unknown="the states could not be compared"))
+
+    def _searched_versions(self, before: Run, after: Run, **fields: Any) -> tuple[Version, Version]:
+        old = replace(self._old, model=before.model, **fields)
+        new = replace(self._new, model=after.model, **fields)
+        return (old, self._in_old), (new, self._in_new)
+
+    def _with_evidence(self, change: VersionChange, evidence: str, searched: Run) -> VersionChange:
+        """Add the evidence, with all that the search has left out."""
+        if self._has_larger_budgets:
+            evidence += f"; {left_out_above(FIRST_BUDGET)}"
+        limits = [limit for verdict in searched.within_first_limits().verdicts for limit in verdict.limits]
+        return replace(change, evidence=_limited(evidence, limits))
 
     # By states.
 
@@ -203,13 +280,38 @@ class _Comparison:
                 return None
             result = self._explore(replace(request, max_states=max_states), entered)
             if not results:
-                self._searched = result.model
+                with entered():
+                    self._searched = with_real_numbers(result.model)
             if not result.is_complete and not any(v.outcome is Outcome.MODEL_ERROR for v in result.verdicts):
                 return None
             results.append(result)
-        return self._by_states(*results)
+        before, after = results
+        if has_growing_numbers(before.model, after.model):
+            figures = (*changed_assumptions(before, after), *changed_failover(before, after))
+            change = self._change(before, after, BehaviorDifference(), figures=figures)
+            return self._with_growing_numbers(change, _VERDICT_SECONDS)
+
+        change = self._by_states(before, after)
+        if change.is_none:
+            return change
+        before = self._with_costs(change.old, self._old, self._in_old)
+        after = self._with_costs(change.new, self._new, self._in_new)
+        return replace(change, old=before, new=after)
 
     def _explore(self, request: Request, entered: EnterTree) -> Run:
+        """Search all states. A search that counts costs would not end the growth of an ``int``."""
+        if uses_int(request.model):
+            return self._check(replace(request, options={"exhaustive": True}), entered, EXPLORER)
+        return self._explore_with_costs(request, entered)
+
+    def _with_costs(self, result: Run, request: Request, entered: EnterTree) -> Run:
+        """Add the costs that ``_explore`` has left out."""
+        if not uses_int(request.model) or not result.is_complete or self._deadline.is_interrupted:
+            return result
+        counting = replace(request, model=result.model, is_bounded=True)
+        return replace(result, costs=self._explore_with_costs(counting, entered).costs)
+
+    def _explore_with_costs(self, request: Request, entered: EnterTree) -> Run:
         has_goal = not inapplicable_properties(type(request.model))  # costs are counted until the nodes agree
         return self._check(replace(request, options={"exhaustive": True, "bounds": has_goal}), entered)
 
@@ -233,9 +335,7 @@ class _Comparison:
         if self._rules is not None and difference.unknown:
             reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
             difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
-        evidence = "by ticks" if count_zones(before, after) else f"by {plural(_count_states(before, after), 'state')}"
-        if has_default_stall(before.model):
-            evidence += f"; for stalls up to {longest_stall(before.model)}"
+        evidence = _evidence_of_states(before, after)
         if difference.is_none:
             difference, left_out = further_difference(self._old, self._new, self._visible, self._in_old, self._in_new)
             evidence = "; ".join(filter(None, [evidence, left_out]))
@@ -265,7 +365,7 @@ class _Comparison:
         if not any(Traits.of(model).has_compiled_steps and has_random_choices(model) for model in models):
             return change
         change = replace(change, figures=(*change.figures, *changed_distributions(*models)))
-        if change.is_none:
+        if change.is_none and not has_growing_numbers(*models):
             self._resize(old.model)
             self._sizes_suffice = True
         if not change.difference.is_none or (change.is_none and self._proof):
@@ -301,7 +401,7 @@ class _Comparison:
 
         after = self._check(replace(self._new, deadline=self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
         before = self._check(replace(self._old, deadline=self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
-        if before.sizes:
+        if before.sizes and not has_growing_numbers(before.model, after.model):
             self._resize(before.model)
             self._sizes_suffice = True
         change = self._change(before, after, BehaviorDifference(unknown=self._obstacle()), is_exhaustive=False)
@@ -444,6 +544,13 @@ def _findings(result: Run) -> dict[str, Outcome]:
 
 def _count_states(*results: Run) -> int:
     return max(result.figures.states if result.figures else 0 for result in results)
+
+
+def _evidence_of_states(before: Run, after: Run) -> str:
+    evidence = "by ticks" if count_zones(before, after) else f"by {plural(_count_states(before, after), 'state')}"
+    if has_default_stall(before.model):
+        evidence += f"; for stalls up to {longest_stall(before.model)}"
+    return evidence
 
 
 def _limited(evidence: str, limits: Sequence[Limit]) -> str:

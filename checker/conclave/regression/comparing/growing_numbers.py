@@ -1,0 +1,73 @@
+"""Copies of two versions whose ``int`` grows forever, so that no size of a search holds all of its values."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from conclave.checking.dispatch import dispatch
+from conclave.checking.sizes.growing_numbers import growing_numbers
+from conclave.language.data.lifted_bounds import CHOSEN_BOUND, FIRST_BOUND, SATURATED, chosen_bounds, is_saturated
+from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.regression.comparing.difference import EnterTree
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.verdict import Run
+
+Version = tuple[Request, EnterTree]
+
+_WIDE_BITS = (34, 20, 15, 12, 10, 8)
+"""The first shows a number that wraps at 32 bits. The others let several numbers fit into a message."""
+
+
+def has_growing_numbers(*searched: Model) -> bool:
+    """Return whether a search has saturated or bounded an ``int`` of one of these models."""
+    return any(is_saturated(model) or chosen_bounds(model) for model in searched)
+
+
+def with_real_numbers(searched: Model) -> Model:
+    """Return the model with the open sizes of its search, but without saturated gaps and chosen bounds."""
+    if not has_growing_numbers(searched):
+        return searched
+    marks = {SATURATED, *(CHOSEN_BOUND + name for name in chosen_bounds(searched))}
+    sizes = {name: size for name, size in size_overrides(searched).items() if name not in marks}
+    real = type(searched)(**{**searched.parameters, SIZES: sizes})
+    vars(real)["__given__"] = searched.__given__
+    return real
+
+
+def wide_ints(*searched: Model) -> Iterator[dict[str, int]]:
+    """Yield sizes of ``int`` that exceed those of the searches, the widest first."""
+    used = [(name, size) for model in searched for name, size in size_overrides(model).items()]
+    ends = [(name, size) for name, size in used if name in (INT_SIZE, NEGATIVE_INT_SIZE) and size]
+    for bits in _WIDE_BITS:
+        if all(size <= 1 << bits for _, size in ends):
+            yield dict.fromkeys([INT_SIZE, *dict(ends)], 1 << bits)
+
+
+def search_with_equal_bounds(*versions: Version) -> list[Run]:
+    """Search each version with the same bound on all growing numbers, which gives it a finite graph of real states."""
+    needed = []
+    for request, entered in versions:
+        with entered():
+            needed.append(_needed_bounds(request))
+    common = max((abs(bound) for bounds in needed for bound in bounds.values()), default=FIRST_BOUND)
+
+    results = []
+    for (request, entered), bounds in zip(versions, needed, strict=True):
+        sizes = {CHOSEN_BOUND + name: common if bound > 0 else -common for name, bound in bounds.items()}
+        sizes[INT_SIZE] = max(2 * common, size_overrides(request.model).get(INT_SIZE, 0))
+        with entered():
+            model = resized(with_real_numbers(request.model), sizes)
+            sizing = replace(request, model=model, properties=(NO_MODEL_ERROR.name,), ends_growth=False)
+            results.append(dispatch(sizing, EXPLORER))
+    return results
+
+
+def _needed_bounds(request: Request) -> dict[str, int]:
+    """Return the chosen bounds, or else bounds above all constants that the saturated numbers meet."""
+    numbers = growing_numbers(request) if is_saturated(request.model) else None
+    if numbers is None:
+        return chosen_bounds(request.model)
+    bound = max(one.anchor + one.reach for one in numbers.classes) + FIRST_BOUND
+    return dict.fromkeys(numbers.names, bound)
