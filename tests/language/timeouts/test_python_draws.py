@@ -60,6 +60,12 @@ def test_a_function_that_draws_is_refused(tmp_path, parts):
     assert REMEDY in caught.value.remedy and is_marked(caught.value.position)
 
 
+def test_a_draw_between_parameters_is_refused(tmp_path):
+    with pytest.raises(ModelMistake) as caught:
+        load(tmp_path, "random.randint(low, 2 * low)  # here", "", "low = Param(150)")
+    assert REMEDY in caught.value.remedy and is_marked(caught.value.position)
+
+
 def test_a_function_that_changes_without_a_draw_is_refused(tmp_path):
     with pytest.raises(ModelMistake, match="changes from call to call"):
         load(tmp_path, "lambda m, i: next(numbers)", "numbers = iter(range(1000))")()

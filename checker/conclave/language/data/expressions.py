@@ -9,7 +9,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.arity import check_takes_model
-from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.diagnostics.source_positions import mistake_here, position_of_draw
 
 _ARITHMETIC = {"add": "+", "sub": "-", "mul": "*", "truediv": "/", "floordiv": "//", "mod": "%", "pow": "**"}
 _COMPARISONS = {"lt": "<", "le": "<=", "gt": ">", "ge": ">=", "eq": "==", "ne": "!="}
@@ -34,6 +34,10 @@ class Expression:
         return self.compute(model.parameters) if hasattr(model, "parameters") else self
 
     def _unbound_error(self, complaint: str) -> ModelMistake:
+        if (draw := position_of_draw()) is not None:
+            remedy = "for a duration, give the whole range, as in after=(150, 300), random=True"
+            return ModelMistake("Python cannot draw a number from parameters, which are not known yet", remedy, draw)
+
         name = re.split(r"\W+", self.text.strip("(-"))[0]
         problem = f"{self.text} {complaint}: parameters are not known yet in the body of the class"
         return mistake_here(problem, f"write a function of the model in its place: lambda m: ... m.{name} ...")

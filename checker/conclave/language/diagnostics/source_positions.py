@@ -57,7 +57,19 @@ def user_frame() -> FrameType | None:
 
 
 def current_position() -> Position | None:
-    frame = user_frame()
+    return _frame_position(user_frame())
+
+
+def position_of_draw() -> Position | None:
+    """Return where the model has called Python's ``random``, if that module is the checker's caller."""
+    caller = user_frame()
+    frame = caller
+    while frame is not None and frame.f_globals.get("__name__") in ("random", "secrets"):
+        frame = frame.f_back
+    return None if frame is caller else _frame_position(frame)
+
+
+def _frame_position(frame: FrameType | None) -> Position | None:
     if frame is None or frame.f_code.co_filename.startswith("<frozen"):
         return None
 
