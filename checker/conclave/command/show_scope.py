@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from conclave.base.numerals import plural
 from conclave.command.show_verdicts import is_shipped
 from conclave.command.terminal import ON_TIME, labeled, reworded
-from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.assumptions import COMMON_START, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
@@ -122,8 +122,8 @@ def _assumptions(verdict: Verdict, is_literal: bool) -> list[str]:
     phrases = [reworded(phrase) for phrase in phrases if phrase != delays]
     if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):  # its own line has the length
         delays = re.sub(r"stalls for up to \S+ \(.+?\)", "may stall", delays)
-    timing = [delays, ON_TIME] if ON_TIME in phrases else [delays]
-    return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase != ON_TIME)]
+    timing = [delays, *(phrase for phrase in (ON_TIME, COMMON_START.text) if phrase in phrases)]
+    return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase not in timing)]
 
 
 def _assumed(result: Run, proofs: Sequence[Verdict], verbose: bool) -> str:

@@ -8,6 +8,8 @@ from conclave.checking.evidence import Assumed, Evidence
 from conclave.checking.hints.reachable_parties import assumed_reachable
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.knowledge.assumptions import assumed_knowledge
+from conclave.checking.timing.assumptions import rests_on_timing
+from conclave.checking.timing.common_start import assumed_start
 from conclave.checking.timing.urgency import assumed_delays, assumed_urgency
 from conclave.checking.verdicts.credits import credits_of
 from conclave.language.data.types import OutOfRange
@@ -32,6 +34,7 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
     yield from recovery_notes(result)
 
     if check.proofs and Traits.of(result.model).has_editable_rules:
+        yield from _common_start(check)
         yield from _timing_by_hand(check)
         knowledge = [*assumed_knowledge(result.model, compiled)]
         yield from (Assumed(proof.property, knowledge) for proof in check.proofs)
@@ -62,6 +65,12 @@ def _hints_on_chosen_bounds(result: Run) -> Iterator[str]:
             f"Conclave has chosen the bound of {names}, since it cannot search all values; try --wider 16, or store "
             "only what the algorithm reads, as in count = (count + 1) % 4"
         )
+
+
+def _common_start(check: Check) -> Iterator[Assumed]:
+    if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
+        start = assumed_start(check.result.model)
+        yield from (Assumed(proof.property, start) for proof in proofs)
 
 
 def _timing_by_hand(check: Check) -> Iterator[Assumed]:

@@ -101,7 +101,7 @@ def changed_assumptions(old: Run, new: Run) -> Iterator[Figure]:
 
 
 def _without_environment(assumptions: list[Assumption]) -> list[Assumption]:
-    return [one for one in assumptions if one.kind is not AssumptionKind.ENVIRONMENT]
+    return [one for one in assumptions if one.kind not in (AssumptionKind.ENVIRONMENT, AssumptionKind.COMMON_START)]
 
 
 def _with_old_names(assumption: Assumption, renamed: Mapping[str, str]) -> Assumption:

@@ -117,6 +117,7 @@ def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with
     """The early timeouts that a configuration states are a part of its question."""
     is_stated = "early_timeouts" in configuration.parameters and not has_unstated_budget(model)
     assumptions = assumptions_of(verdict, model, with_limits)
+    assumptions = [one for one in assumptions if one.kind is not AssumptionKind.COMMON_START]
     if configuration.engine != EXPLORER:
         assumptions = [one for one in assumptions if one.kind is not AssumptionKind.FAIR_CHOICES]
     return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]

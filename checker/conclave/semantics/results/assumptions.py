@@ -22,6 +22,8 @@ class AssumptionKind(Enum):
     """At most ``covered`` timeouts expire early, or else finitely many."""
     TIES_STOP = "ties stop"
     UNTIED_OUTAGES = "untied outages"
+    COMMON_START = "common start"
+    """Timers run from the start, and so in phase. Suites do not store this."""
     NO_DRIFT = "no drift"
     LATENCY = "latency"
     """Messages take at most ``covered``, in the unit of the model's durations."""
@@ -88,6 +90,9 @@ class Assumption:
         if self.condition:
             return f"runs with {self.condition}" + (f" ({self.subject})" if self.subject else "")
         return self.text or self.stored
+
+
+COMMON_START = Assumption(AssumptionKind.COMMON_START, text="all nodes start in the same instant")
 
 
 def gained(assumptions: Iterable[Assumption], stored: Collection[str]) -> list[Assumption]:

@@ -20,6 +20,7 @@ from types import FrameType
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible, note_interrupt
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
+from conclave.checking.timing.common_start import assumed_start
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -132,7 +133,9 @@ class ActorCheck:
             reason = f"{problem}, while live actors were being compared with the tables"
             return withheld(result, Stop(problem.cause, reason), lambda verdict: verdict.outcome is Outcome.HOLDS)
         stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
-        return replace(result, figures=stats).assuming(_describe_assumptions(result.model))
+        start = [] if result.model._tables.behavior.describes_start else assumed_start(result.model)
+        result = replace(result, figures=stats).assuming(_describe_assumptions(result.model))
+        return result.with_assumptions(lambda _: start)
 
 
 def _describe_assumptions(model: ActorSystem) -> dict[str, str]:

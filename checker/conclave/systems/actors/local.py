@@ -136,6 +136,8 @@ class Behavior:
     """Widens the limits of the warm-up, of the ways of a step, and of the histories of states that are not endless."""
     runtime_timers: ClassVar[tuple[type, ...]] = (WaitKind, Clock)
     """The types of the names of those timers that the runtime sets, and no handler gets."""
+    describes_start = False
+    """Whether ``describe_assumptions`` says when the processes start."""
     has_stopwatches = False
     """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
     has_rare_choices = False

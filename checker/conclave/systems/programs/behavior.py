@@ -61,6 +61,7 @@ _TESTED_REPLAYS = 20
 class ProgramBehavior(Behavior):
     scale = 5
     runtime_timers = (*Behavior.runtime_timers, Alarm)
+    describes_start = True
     has_stopwatches = True
     has_rare_choices = True
 
