@@ -20,8 +20,10 @@ from conclave.checking.lifted.lifting import passes_bound
 from conclave.checking.lifted.named_numbers import Named, named_values, raised, widening_numbers
 from conclave.checking.lifted.stepper import Stepper, Walk, Work, failing_step
 from conclave.checking.verdicts import temporal
+from conclave.engines.counterexamples.confirm import rules_toward_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
@@ -48,6 +50,8 @@ def is_spurious(lifted: Model, name: str, walk: Walk, loop_start: int | None) ->
     if _relies_on_bound(lifted, name, walk, loop_start):
         return True
     if loop_start is None:
+        if _dead_end_lacks_choices(lifted, name, walk.last.state):
+            return True
         disabled = required_disabled(lifted, name)
         return bool(disabled) and runs_out_of_choices(lifted, walk.last.state, disabled)
     if not _loop_lacks_choices(lifted, walk, loop_start):
@@ -168,6 +172,24 @@ def required_disabled(lifted: Model, name: str) -> list[Rule]:
     """Return the rules that must be disabled for a state to violate the named property."""
     states = select_properties(lifted, [name]).states
     return [rule for prop in states for rule in lifted.rules if not is_checked_if_enabled(rule, prop.scope)]
+
+
+def _dead_end_lacks_choices(lifted: Model, name: str, start: State) -> bool:
+    """Return whether a further choice may lead out of a dead end. A replay has shown that its states are few."""
+    formulas = [formula for _, formula in select_properties(lifted, [name]).temporal if is_ctl(formula)]
+    rules = [rule for formula in formulas for rule in rules_toward_goal(lifted, formula)]
+    if not any(chooses_numbers(lifted, rule) for rule in rules):
+        return False
+
+    interpreter = Interpreter(lifted)
+    states = [start]
+    for state in states:  # grows during the loop
+        if runs_out_of_choices(lifted, state, rules):
+            return True
+        outcomes = [interpreter.perform(state, step) for step in list(interpreter.steps(state, rules))]
+        successors = {outcome.state for outcome in outcomes if outcome is not None and outcome.state is not None}
+        states += successors.difference(states)
+    return False
 
 
 def _loop_lacks_choices(lifted: Model, walk: Walk, start: int) -> bool:

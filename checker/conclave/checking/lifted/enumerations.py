@@ -8,19 +8,32 @@ from typing import Any
 
 from conclave.checking.lifted.named_numbers import Named, assign, named_values
 from conclave.language.classes.referenced_names import user_functions
-from conclave.language.data.domains import Range
-from conclave.language.data.sizes import resized
+from conclave.language.data.domains import Domain, Range
+from conclave.language.data.sizes import nested_declarations, resized
 from conclave.language.model import Model
 
 
+def _with_nested_ranges(values: list[Named]) -> list[Named]:
+    """Add each ``Range`` that is only a part of a type, such as a field of a ``Record``."""
+    named = {id(one.value) for one in values}
+    nested = {
+        id(part): Named(path, part, one.owner)
+        for one in values
+        if isinstance(one.value, Domain)
+        for path, part in nested_declarations(one.value, one.name)
+        if isinstance(part, Range) and id(part) not in named
+    }
+    return [*values, *nested.values()]
+
+
 class Enumerations:
-    """``ends``: those of each named range, and of each call of ``range`` that ``extended`` has seen."""
+    """``ends``: those of each range in a named value, and of each call of ``range`` that ``extended`` has seen."""
 
     def __init__(self, lifted: Model, amount: int) -> None:
         self._model = lifted
         self._amount = amount
         self.ends: Mapping[Hashable, set[int]] = defaultdict(set)
-        for one in named_values(lifted):
+        for one in _with_nested_ranges(named_values(lifted)):
             if isinstance(one.value, range):
                 self.ends[one].add(one.value.stop)
             elif isinstance(one.value, Range) and one.value is not getattr(type(lifted), "Node", None):

@@ -20,7 +20,7 @@ from conclave.language.data.sizes import (
     open_sizes,
     resized,
 )
-from conclave.language.data.types import BagType, FifoType, MapType
+from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -69,15 +69,25 @@ def extensible_ranges(lifted: Model) -> dict[str, int]:
     names = names_in_user_code(cls).union(*(names_in(function.__code__) for function in shipped))
     enumerated = {id(part) for key in keys for _, part in nested_declarations(key)}
     choices = {getattr(parameter.type, "size_name", "") for rule in lifted.rules for parameter in rule.parameters}
+    chosen_parts = {name for rule in lifted.rules for one in rule.parameters for name in _range_names(one.type)}
 
     ranges = {}
     for declaration in declarations:
         name = range_size_name(lifted, declaration)
         is_given = declaration.position is not None and is_environment_file(declaration.position.file)
         if not is_given and declaration.name != "Node" and name not in choices:
-            is_enumerated = id(declaration) in enumerated or declaration.name in names
+            is_enumerated = id(declaration) in enumerated or declaration.name in names or name in chosen_parts
             ranges[name] = _EXTRA_VALUES if is_enumerated else UNBOUNDED
     return ranges
+
+
+def _range_names(typ: Type) -> set[str]:
+    """Return the names of the sizes of all ranges in a type."""
+    if isinstance(typ, RecordType):
+        return {name for part in typ.types for name in _range_names(part)}
+    if isinstance(typ, OptionalType | MapType | BagType | FifoType):
+        return _range_names(typ.element_type)
+    return {typ.size_name} if isinstance(typ, IntType) else set()
 
 
 def extensible_capacities(lifted: Model) -> dict[str, int]:

@@ -18,6 +18,7 @@ from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.findings import Findings
 from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.wider_bounds import is_spurious
 from conclave.checking.lifted.lifting import extensible_capacities, extensible_ranges, lift
 from conclave.checking.lifted.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.checking.questions import further_questions, has_default_stall, with_longer_stall
@@ -199,6 +200,8 @@ def _judge_beyond(saved: SavedRun, model: Model, extensible: dict[str, int], tra
         stepper = Stepper(trace.model, Work(_PROOF_WORK), extensible)
         findings = Findings(model, stepper, verdict)
         walk = _as_walk(stepper, found.trace)
+        if is_spurious(trace.model, found.property, walk, found.trace.loop_start):
+            raise Undecided("they pass a bound, and may violate it only because the model's numbers end")
         if found.trace.loop_start is None:
             verdict = findings.of_bad_state(walk)
         else:
