@@ -4,6 +4,6 @@ Sizes never change an answer: a step that needs more room ends in an ``Overflow`
 a larger model. Start with ``sizing.py``, which does that; ``sampling.py`` saves it some rounds by short runs.
 
 An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds those that qualify, and
-``saturation.py`` searches with them. Any other gets a bound. If no size suffices for a collection, or a search does not
-end, ``growth_text.py`` explains why.
+``saturation.py`` searches with them. Any other gets a bound, as does one that ends too late (``affordable.py``).
+If no size suffices for a collection, or a search does not end, ``growth_text.py`` explains why.
 """

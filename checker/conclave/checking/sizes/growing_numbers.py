@@ -50,12 +50,14 @@ class GrowingNumbers(NamedTuple):
 
     ceiling: a guess of how high an ``int`` gets that does not grow forever.
     blurs_fairness: whether fairness tells messages apart by such numbers, so that a saturated loop may seem unfair.
+    has_other_counter: whether an ``int`` that cannot be saturated is increased, too.
     """
 
     classes: list[NumberClass]
     largest: int
     ceiling: int
     blurs_fairness: bool
+    has_other_counter: bool
 
     @property
     def names(self) -> list[str]:
@@ -119,7 +121,8 @@ def growing_numbers(request: Request) -> GrowingNumbers | None:
             largest = max(uses.anchor for uses in found.classes if uses.anchor <= _MAX_ANCHOR)
             constants = terms.constants if len(growing) < len(found.classes) else ()
             ceiling = max((constant for constant in constants if constant < MAX_ROOM), default=0)
-            return GrowingNumbers(classes, largest, ceiling, _blurs_fairness(system, classes))
+            has_other_counter = any(uses.increase and not can_saturate(uses) for uses in found.classes)
+            return GrowingNumbers(classes, largest, ceiling, _blurs_fairness(system, classes), has_other_counter)
     return None
 
 

@@ -13,6 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.spurious import SPURIOUS
 from conclave.checking.questions import uses_zones
+from conclave.checking.sizes.affordable import affordable, is_unaffordable
 from conclave.checking.sizes.growing_numbers import MAX_ROOM, WIDE_INT, GrowingNumbers, growing_numbers
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.data.lifted_bounds import (
@@ -160,7 +161,12 @@ class _Saturation:
                 return self._search_with_room(replace(request, model=model))
             gaps = Gaps(_with_real_numbers(model, room), numbers.classes, limit)
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
-                return _search(replace(request, model=model, gaps=gaps), numbers)
+                question = replace(request, model=model, gaps=gaps)
+                counts_far = numbers.has_other_counter and room > WIDE_INT
+                found = _search(affordable(question) if counts_far else question, numbers)
+                if counts_far and is_unaffordable(found):
+                    raise CannotSaturate
+                return found
             may_fit = room < WIDE_INT and (gaps.lacks_room or may_be_other_number)
             if gaps.has_too_many_choices or not (may_fit or room <= numbers.ceiling):
                 break

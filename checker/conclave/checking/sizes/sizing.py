@@ -2,7 +2,7 @@
 
 A search without overflow gives the same verdicts and counts as every larger size would. A search with an overflow
 decides only the violations that it has found. If an ``int`` grows forever, the explorer saturates it
-(``saturation.py``), or else gives it a bound.
+(``saturation.py``), or else gives it a bound. One that ends too late for a search gets a bound, too.
 """
 
 from __future__ import annotations
@@ -12,13 +12,14 @@ from bisect import bisect_left
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from math import perm
+from math import log2, perm
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall, uses_zones
+from conclave.checking.sizes.affordable import affordable, affordable_states, is_unaffordable
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.sizes.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.language.data.domains import Domain, is_unbounded
@@ -56,13 +57,11 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
-from conclave.semantics.traces.pumping import Pump, PumpingResult, find_pump
+from conclave.semantics.traces.pumping import MAX_VALUE, Climb, PumpingResult, find_pump
 from conclave.semantics.traces.trace import Trace
 
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
-MAX_VALUE = 1 << 24
-"""The largest value of any other size."""
 
 _PROBE_STATES = 500_000
 """Searched for violations once the states are known not to end. More would delay the advice on what grows."""
@@ -82,6 +81,8 @@ _ROOM_FOR_ELECTIONS = 20
 """The elections that a stall causes add to its backlog. In eight models, links needed two to three times as much."""
 _LARGE_INT = 64
 """If some ``int`` needs more, a growing one would overflow too late to be noticed."""
+_SHORT_CLIMB = 1 << 10
+"""A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
 _LINK_BITS = 63
 """A link whose messages have at most this many bits takes one word of the state."""
 
@@ -172,6 +173,8 @@ class _SizeSearch:
         self._violated: dict[str, Verdict] = {}
         self._minimum: dict[Size, int] = {}
         """Known lower bounds of the sizes that have overflowed."""
+        self._bounded: Run | None = None
+        """The answer within a bound, in case that a search to the end of a climb gets too large."""
         self._growth_reason = ""
         """The reason why no size suffices, once that is known."""
 
@@ -286,15 +289,19 @@ class _SizeSearch:
                 result = replace(result, model=resized(result.model, {SATURATED: 0}))
                 continue
             if pump is not None:
-                ignores_bound = is_lifted(result.model) or pump.slot in chosen_bounds(result.model)
-                if not self._ends_growth or pump.size.keyword or ignores_bound:
+                if pump.size.keyword or not self._may_bound(result.model, pump.slot):
                     return self._probe(result, describe_growth(pump, result.model))
-                result = self._search(_with_bound(result.model, pump, overflow))
+                result = self._search(_with_bound(result.model, pump.slot, pump.size, overflow.needed))
                 continue
 
             size = overflow.size
             key = next((s for s in self._minimum if s.name == size.name), size)
             needed = max(overflow.needed, growth.needed.get(size.name, 0))
+            climb = growth.climb
+            if climb is not None and (climb.end or needed) > _SHORT_CLIMB and self._may_bound(result.model, climb.slot):
+                needed = max(needed, climb.end or 0)
+                if (bounded := self._bounded_if_too_large(result.model, climb, size, needed)) is not None:
+                    return self._within_bound(bounded)
             self._minimum[key] = needed
 
             place = f" (line {overflow.position.line})" if overflow.position else ""
@@ -307,6 +314,8 @@ class _SizeSearch:
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
+                if self._bounded is not None:
+                    return self._within_bound(self._bounded)
                 reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
                 if mistake.remedy == WITHOUT_DIVISION:
                     reason = f"{mistake.position}: {mistake.problem}; {mistake.remedy}"
@@ -314,7 +323,48 @@ class _SizeSearch:
 
         if failed is not None:
             return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
+        if self._bounded is not None and is_unaffordable(result):
+            return self._within_bound(self._bounded)
         return self._with_violations(result)
+
+    def _within_bound(self, bounded: Run) -> Run:
+        """Add to the answer within a bound the runs that the searches without it have found."""
+        runs = {name: verdict for name, verdict in self._violated.items() if verdict.trace is not None}
+        return replace(bounded, verdicts=tuple(runs.get(verdict.property, verdict) for verdict in bounded.verdicts))
+
+    def _may_bound(self, model: Model, slot: str) -> bool:
+        return self._ends_growth and not is_lifted(model) and slot not in chosen_bounds(model)
+
+    def _bounded_if_too_large(self, model: Model, climb: Climb, size: Size, needed: int) -> Run | None:
+        """Search with a bound on a number. Return None if a search to its end is likely to be affordable."""
+        may_be_exact = needed <= MAX_VALUE and not chosen_bounds(model)
+        if may_be_exact and self._bounded is not None and climb.end is not None:  # else the end has moved
+            return None
+
+        # The proofs of these searches are no answers yet, so nobody is told of them.
+        trial = replace(self._request, on_verdict=None, on_partial_result=None)
+        narrow = _with_bound(resized(model, {SATURATED: 0}), climb.slot, size, climb.first)
+        bounded = _SizeSearch(replace(trial, model=narrow), self._engine).check()
+        if not may_be_exact or bounded.figures is None or not bounded.is_complete:
+            return bounded
+
+        bounds = chosen_bounds(bounded.model)
+        doubled = {CHOSEN_BOUND + slot: 2 * bound for slot, bound in bounds.items()}
+        doubled[size.name] = max(_values(bounded.model)[size.name], 4 * abs(bounds[climb.slot]))
+        doublings = max(1, log2(needed / abs(bounds[climb.slot])))
+        # Each doubling of the bound is taken to multiply the states by the same factor.
+        factor = (affordable_states(bounded.figures.has_zones) / bounded.figures.states) ** (1 / doublings)
+        limit = int(factor * bounded.figures.states)
+        try:
+            counting = replace(_sizing_request(trial), model=resized(bounded.model, doubled), max_states=limit)
+            wider = _SizeSearch(replace(counting, prefers_zones=bounded.figures.has_zones), self._engine).check()
+        except ModelMistake:  # a message has only so many bits
+            return bounded
+        if wider.figures is None or not wider.is_complete or wider.figures.states > limit:
+            return replace(bounded, interrupted=bounded.interrupted or wider.interrupted)
+        self._bounded = bounded
+        self._request = affordable(self._request)
+        return None
 
     def _is_first_backlog(self, trace: Trace, overflow: Overflow) -> bool:
         """A stall ends, and so does its backlog. Showing that takes seconds, so it waits for a second overflow."""
@@ -465,12 +515,12 @@ def _may_end_growth(request: Request) -> bool:
     )
 
 
-def _with_bound(model: Model, pump: Pump, overflow: Overflow) -> Model:
+def _with_bound(model: Model, slot: str, size: Size, needed: int) -> Model:
     """A number that starts high or takes large steps gets room for a few."""
-    bound = FIRST_BOUND if overflow.needed <= FIRST_BOUND + 1 else 4 * (overflow.needed - 1)
-    sign = 1 if pump.size.name == INT_SIZE else -1
-    room = max(_values(model)[pump.size.name], 1 << bound.bit_length())
-    return resized(model, {CHOSEN_BOUND + pump.slot: sign * bound, pump.size.name: room})
+    bound = FIRST_BOUND if needed <= FIRST_BOUND + 1 else 4 * (needed - 1)
+    sign = 1 if size.name == INT_SIZE else -1
+    room = max(_values(model)[size.name], 1 << bound.bit_length())
+    return resized(model, {CHOSEN_BOUND + slot: sign * bound, size.name: room})
 
 
 def _guess_capacities(model: Model) -> dict[str, int]:

@@ -207,8 +207,11 @@ def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: N
     float_is_left = is_float(a)
     real = a.value if float_is_left else b.value
     number = evaluator.number(b if float_is_left else a, node)
-    if not abs(real) < _MAX_ROUNDED:
+    if not math.isfinite(real):
         return terms.bool(real < number.low if float_is_left else number.high < real)
+    if abs(real) >= _MAX_ROUNDED:  # ``terms`` has to see the test, since a growing number passes any finite one
+        distant = max(int(_MAX_ROUNDED) // 2, number.high + 1, 1 - number.low)
+        real = distant if real > 0 else -distant
 
     # For an integer k, 2.5 < k means 2 < k, and 2.5 <= k means 3 <= k. With the float on the right, it is the
     # reverse.

@@ -1,15 +1,17 @@
 """Detects pumps: loops of steps that can repeat forever and enlarge a queue or a number each time.
 
 Segments of a run that ended in an overflow are repeated in a model with large sizes. The result is a heuristic that
-guides the search for sizes; the only verdict that can depend on it is *unknown*.
+guides the search for sizes; all that can depend on it is an *unknown*, or a bound that the verdict names.
 """
 
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import reduce
+from functools import partial, reduce
 from itertools import pairwise
 from types import FunctionType
 from typing import Any, NamedTuple
@@ -21,6 +23,7 @@ from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.lifted_bounds import slot_name
 from conclave.language.data.sizes import (
+    INITIAL_SIZE,
     INT_SIZE,
     INTERPRETER_CAPACITY,
     NEGATIVE_INT_SIZE,
@@ -36,6 +39,9 @@ from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.traces.trace import Trace
 
+MAX_VALUE = 1 << 24
+"""The largest size of a number."""
+
 # A pump that is missed costs searches with ever larger sizes. A false one makes a finite model unknown, which
 # ``tests/checking/sizes/test_distant_limits.py`` guards against. No benchmark measures these values.
 
@@ -50,6 +56,8 @@ _SUFFIX_STEPS = 48
 """Loops are sought in this many last steps of the run. Longer loops are missed; the segments grow with its square."""
 _STEP_BUDGET = 6000
 """The search tries no further loop after this many steps. More delays every model that just needs larger sizes."""
+_STEEP_FACTOR = 1.2
+"""A number that mostly rises by this factor is taken to grow exponentially."""
 
 
 class _Part(NamedTuple):
@@ -58,6 +66,10 @@ class _Part(NamedTuple):
     size: Size
     path: str
     is_element: bool
+
+    @property
+    def slot(self) -> str:
+        return _slot_of(self.path)
 
 
 _Usage = dict[_Part, int]
@@ -83,16 +95,33 @@ class Pump:
     @property
     def slot(self) -> str:
         """The name of the variable or field that grows."""
-        names = re.sub(r"an element of |\[.*?]", "", self.path).split(".")
-        return reduce(slot_name, names)
+        return _slot_of(self.path)
+
+
+def _slot_of(path: str) -> str:
+    names = re.sub(r"an element of |\[.*?]", "", path).split(".")
+    return reduce(slot_name, names)
+
+
+class Climb(NamedTuple):
+    """A number that rises far, though no loop is known to raise it forever.
+
+    first: the size that it needs when it first exceeds the initial one.
+    end: the size that it needs where a loop stops raising it, as when it wraps; None if it grows exponentially.
+    """
+
+    slot: str
+    first: int
+    end: int | None
 
 
 @dataclass
 class PumpingResult:
-    """Lower bounds on the needed sizes, and a pump if one was found."""
+    """Lower bounds on the needed sizes, and a pump or a climb if one was found."""
 
     needed: dict[str, int] = field(default_factory=dict)
     pump: Pump | None = None
+    climb: Climb | None = None
 
 
 def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
@@ -113,6 +142,10 @@ class _PumpSearch:
         self._rules = {rule.name: rule for rule in model.rules}
         self._steps_left = _STEP_BUDGET
         self._result = PumpingResult()
+        self._ends: _Usage = {}
+        """For each number that a long loop raises, its usage when that stops."""
+        self._outburst: list[State] = []
+        """The states of a loop that takes a number beyond any size that a search can have."""
 
     def search(self, trace: Trace, name: str) -> PumpingResult:
         steps = [entry.step for entry in trace]
@@ -130,13 +163,39 @@ class _PumpSearch:
         for length in range(1, len(states) - first):
             for start in range(first, len(states) - length):
                 end = start + length
-                if self._steps_left <= 0 or not any(size.name == name for size in _grown(used[start], used[end])):
+                if self._steps_left <= 0 or not self._may_pump(used[start], used[end], name):
                     continue
                 loop = tuple(steps[start:end])
                 if grown := self._repeat(states[end], loop):
                     self._result.pump = self._pump(tuple(steps[:start]), loop, states[start : end + 1], grown)
                     return self._result
+        if name in (INT_SIZE, NEGATIVE_INT_SIZE):
+            self._result.climb = self._climb(states, name)
         return self._result
+
+    def _may_pump(self, before: _Usage, after: _Usage, name: str) -> bool:
+        """Return whether a segment uses more of a size, other than for a number whose end is known."""
+        parts = _grown(before, after).values()
+        has_known_end = {part.slot for part in parts} <= {part.slot for part in self._ends}
+        return not has_known_end and any(part.size.name == name for part in parts)
+
+    def _climb(self, states: Sequence[State], name: str) -> Climb | None:
+        """Return a number that a long loop raises, or else one that grows exponentially in a run."""
+        peaks: dict[str, list[int]] = {}
+        for state in (*states, *self._outburst):
+            check_deadlines()
+            for part, number in self._usage(state).items():
+                if part.size.name == name and number > peaks.get(part.slot, [INITIAL_SIZE])[-1]:
+                    peaks.setdefault(part.slot, []).append(number)
+        for part, end in self._ends.items():
+            if part.size.name == name:
+                return Climb(part.slot, min(peaks.get(part.slot, [INITIAL_SIZE])), end)
+
+        for slot, numbers in peaks.items():
+            rises = sum(high >= _STEEP_FACTOR * low for low, high in pairwise(numbers))
+            if rises >= (1 if self._outburst else _MIN_ITERATIONS) and 2 * rises >= len(numbers):
+                return Climb(slot, numbers[0], None)
+        return None
 
     def _pump(
         self, prefix: tuple[Step, ...], loop: tuple[Step, ...], states: Sequence[State], grown: dict[Size, _Part]
@@ -167,13 +226,45 @@ class _PumpSearch:
             is_unbounded = len(states) > PUMP_ITERATIONS and self._survives_extrapolation(states[-2], states[-1], loop)
         except Overflow:
             is_unbounded = len(states) > _MIN_ITERATIONS
+            self._outburst = states
         self._record_usage(states[-1])
+        if max(self._usage(states[-1]).values(), default=0) > MAX_VALUE:
+            self._outburst = states
 
         # Unless the bounded part of the state repeats, the loop uses something up, and will end.
         later = states[len(states) // 2 :]
-        if not is_unbounded or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
+        is_long = is_unbounded or len(states) > PUMP_ITERATIONS
+        if not is_long or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
-        return _grown(self._usage(later[0]), self._usage(later[-1]))
+        if is_unbounded:
+            return _grown(self._usage(later[0]), self._usage(later[-1]))
+        if not self._ends:
+            with suppress(Overflow):
+                self._ends = self._ends_of_growth(states[-2], states[-1], loop)
+        return {}
+
+    def _ends_of_growth(self, before: State, state: State, loop: Sequence[Step]) -> _Usage:
+        """Find by extrapolation how far a loop raises its numbers."""
+        used = self._usage(before)
+        now = self._usage(state)
+        rates = {part: now[part] - used.get(part, 0) for part in _grown(used, now).values()}
+        if not rates or any(part.size.keyword for part in rates):
+            return {}
+
+        def has_stopped(times: int, further: int = 0) -> bool:
+            start = self._extrapolated(before, state, times)
+            return not self._outgrows(start, self._extrapolated(before, state, times + further), loop)
+
+        far = open_sizes(self._model).get(Size(INT_SIZE), 0) // 2 // max(rates.values())
+        near = {(constant - now[part]) // rate for constant in self._constants(loop) for part, rate in rates.items()}
+        # Bisection would miss a stop at a single value, as of ``x == 1000``.
+        latest = min((times for times in near if 0 <= times < far and has_stopped(times, 2)), default=far)
+        iterations = bisect_left(range(latest), True, key=has_stopped)
+        return {part: now[part] + iterations * rate for part, rate in rates.items()}
+
+    def _extrapolated(self, before: State, state: State, times: int, longest: int = _MAX_LENGTH) -> State:
+        parts = zip(self._model.variables.values(), before, state, strict=True)
+        return tuple(_extrapolate(typ, old, new, times, longest) for typ, old, new in parts)
 
     def _iterate(self, state: State, loop: Sequence[Step]) -> State | None:
         """Execute ``loop`` once, with whichever messages are deliverable; None if some step is disabled."""
@@ -215,10 +306,7 @@ class _PumpSearch:
         longest = min(INTERPRETER_CAPACITY + 4 * max(constants, default=0), _MAX_LENGTH)  # past a multiple, too
         near = {(constant - now[key]) // rate for constant in constants for key, rate in rates.items()}
 
-        def after(times: int) -> State:
-            parts = zip(self._model.variables.values(), before, state, strict=True)
-            return tuple(_extrapolate(typ, old, new, times, longest) for typ, old, new in parts)
-
+        after = partial(self._extrapolated, before, state, longest=longest)
         jumps = [(far, far), *((times, times + 2) for times in near if 0 <= times < far)]
         return all(self._outgrows(after(start), after(end), loop) for start, end in jumps)
 

@@ -1,0 +1,28 @@
+"""How large a search may get if it follows a number to a distant end. A larger one gives that number a bound."""
+
+from dataclasses import replace
+
+from conclave.checking.questions import uses_zones
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.verdict import Outcome, Run
+
+_STATES = 20_000_000
+_ZONES = 500_000
+
+
+def affordable_states(has_zones: bool) -> int:
+    return _ZONES if has_zones else _STATES
+
+
+def affordable(request: Request) -> Request:
+    """Return the request with that limit on its states, unless it has one."""
+    return replace(request, max_states=request.max_states or affordable_states(uses_zones(request)))
+
+
+def is_unaffordable(found: Run) -> bool:
+    """Return whether a search has stopped at that limit, without a model error to show for it."""
+    figures = found.figures
+    if figures is None or figures.complete or found.interrupted:
+        return False
+    has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in found.verdicts)
+    return not has_error and figures.states >= affordable_states(figures.has_zones)
