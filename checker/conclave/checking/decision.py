@@ -8,6 +8,7 @@ It gets a ✓ if no artificial limit may have cut off a step, and otherwise a �
 Work beyond a limit may refute with a replayed run, prove, or widen the scope of a ◐. It never casts a doubt.
 
 Both marks name what the questions have assumed. A witness for ``@reachable`` is a run, and needs none of this.
+No artificial limit gives a ✗: if one may have cut off the run that a property needs, that property is *unknown*.
 """
 
 from collections.abc import Iterable
@@ -36,8 +37,8 @@ from conclave.checking.evidence import (
 )
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.covering import withdraw_uncovered
-from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.limits import Limit
+from conclave.semantics.results.missing_run import stop_for_missing_run
 from conclave.semantics.results.notes import NeverEnabledNote
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -116,7 +117,7 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
         case BoundedBy(verdict.property, cutoffs) if verdict.is_proof:
             return replace(verdict, bounded_by=cutoffs)
         case BoundedBy(verdict.property, cutoffs) if cutoffs:
-            return replace(verdict, reason=f"no run reaches such a state {describe_cutoffs(cutoffs)}")
+            return verdict.as_unknown(stop_for_missing_run(verdict, cutoffs), keeps_trace=False)
         case SkippedNearTies(names) if verdict.property in names:
             return replace(verdict, skips_near_ties=True)
         case Vacuous(verdict.property, reason) if verdict.is_proof:

@@ -32,6 +32,7 @@ from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.missing_run import may_lack_run
 from conclave.semantics.results.verdict import Run
 
 
@@ -75,6 +76,8 @@ def plan_of(check: Check) -> Iterator[Question]:
         yield Question("more early timeouts", more_early_timeouts, start_ahead=start_any_timing)
         # Can a loop keep a timeout from expiring, so that the model lacks what would follow?
         yield Question("starved timeouts", starved_timeouts)
+        # Does a CTL formula fail only because a default limit leaves out a run?
+        yield Question("missing runs", _missing_runs)
         # On which timing do the remaining proofs rest?
         yield Question("timing", assumed_timing)
         # Does what holds without ties also hold if timers miss a tie by less than a tick?
@@ -85,6 +88,13 @@ def plan_of(check: Check) -> Iterator[Question]:
 
         # Do the invariants of a synchronous model hold if several nodes become candidates at once?
         yield Question("competing candidates", competing_candidates, start_rivals)
+
+
+def _missing_runs(check: Check) -> Iterator[Evidence]:
+    if check.result.violated.keys() & check.request.selection.temporal_names:
+        from conclave.checking.further.missing_runs import missing_runs
+
+        yield from missing_runs(check)
 
 
 def _near_ties(check: Check) -> Iterator[Evidence]:
@@ -109,7 +119,7 @@ def follow_plan(request: Request, engine: str, ask: Ask, run_check: Ask) -> Run:
         check.result = decide(check.result, shared_counterexamples(check))
         check.result = with_cutoffs(decide(check.result, remarks(check, compiled)))
 
-        if check.result.bounded or request.wider > 1:
+        if check.result.bounded or request.wider > 1 or any(map(may_lack_run, check.result.verdicts)):
             _widen(check, run_check)
         if "recovery" in request.selection.names and not request.is_follow_up:
             from conclave.checking.further.changing_leaders import changing_leaders

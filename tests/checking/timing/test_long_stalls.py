@@ -94,7 +94,9 @@ def test_the_default_stall_is_the_sum_of_the_timeouts_and_a_tick(parameters, lim
 def test_a_state_that_needs_a_longer_stall_is_unreachable_only_within_the_limit():
     more = "\n    @reachable\n    def takes_over(self):\n        return self.leads[1]\n"
     cls = standby("up", "alone", 6, 100, more)
-    assert check(cls, properties="takes over").verdict("takes over").reason.endswith(" for stalls up to 200")
+    verdict = check(cls, properties="takes over").verdict("takes over")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert verdict.reason.startswith("no run reaches such a state for stalls up to 200, ")
     assert check(cls, properties="takes over", wider=4).verdict("takes over").has_witness
 
 

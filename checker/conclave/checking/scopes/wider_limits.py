@@ -31,6 +31,8 @@ from conclave.semantics.results.assumptions import AssumptionKind, gained
 from conclave.semantics.results.cutoffs import HORIZON_KINDS, CutoffKind, describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import describe_bounds
+from conclave.semantics.results.missing_run import may_lack_run
+from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
@@ -97,7 +99,7 @@ class _Widening:
             return
 
         refutations = [*self._refutations(found, names, factor)]
-        for name in (name for name in names if not self._first.verdict(name).lacks_witness):
+        for name in names:
             stop = _why_no_proof(self._request, found, name)
             yield Widened(found.verdict(name), factor, is_demanded=True) if stop is None else self._unmet(name, stop)
         yield from refutations
@@ -108,12 +110,14 @@ class _Widening:
 
     def _is_open(self, verdict: Verdict) -> bool:
         """Early timeouts have a question of their own, which can prove any number."""
-        if verdict.lacks_witness:
+        if may_lack_run(verdict):
             return has_default_stall(self._first.model)
         is_narrow = any(one.kind in HORIZON_KINDS or one.kind is CutoffKind.STALL for one in verdict.bounded_by)
         return is_narrow and verdict.extent.method is not Method.EVERY_N
 
     def _unmet(self, name: str, stop: Stop) -> Doubt:
+        if stop.safeguard is Safeguard.MISSING_RUN:  # its reason names the wider limits
+            return Doubt([name], stop)
         known = self._first.verdict(name).bounded_by
         so_far = f"no violation {describe_cutoffs(known)}, but " if known else ""
         reason = f"{so_far}no answer with limits {self._request.wider} times as wide: {stop.reason}"
@@ -224,6 +228,8 @@ def _why_no_proof(request: Request, found: Run, name: str) -> Stop | None:
     failure = next((other for other in found.verdicts if other.outcome is Outcome.MODEL_ERROR), None)
     if failure is not None:
         return Stop(Cause.HORIZON, f"they lead to a model error: {failure.reason}")
+    if may_lack_run(verdict):
+        return Stop(Cause.HORIZON, verdict.reason, Safeguard.MISSING_RUN)
     if verdict.cause is not None:
         return Stop(verdict.cause, verdict.reason or remedy_for(verdict.cause))
     if not verdict.is_proof:

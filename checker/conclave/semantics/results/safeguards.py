@@ -25,6 +25,7 @@ class Safeguard(Enum):
     TIED_OUTAGES = auto()
     INEXACT_GAPS = auto()
     SPURIOUS_RUN = auto()
+    MISSING_RUN = auto()
 
 
 _RELEASES = {
@@ -33,6 +34,7 @@ _RELEASES = {
     "0.9.0": "DOOMED CUT_TRAP LACK_OF_CHOICES SECOND_OPINION STARVATION",
     "0.10.0": "NO_PROGRESS_AT_CONSTANT UNSTEADY FAILED_ROUNDS END_OF_RANGE LASTING_TIES TIED_OUTAGES",
     "0.11.0": "INEXACT_GAPS SPURIOUS_RUN",
+    "0.12.0": "MISSING_RUN",
 }
 TESTS_CHOSEN_BOUNDS = "0.12.0"
 """The first version that makes the tests of progress at a bound that Conclave has chosen."""

@@ -1,0 +1,64 @@
+"""Takes back the violation of a CTL formula if it may be due to a run that a default limit leaves out.
+
+``EF(p)`` fails because no run reaches ``p``, but one with a longer stall or more early timeouts may. A dead end stands
+if the run can use up its stalls and pauses without leaving it, since no limit matters after that.
+"""
+
+from collections.abc import Iterator
+
+from conclave.checking.asking.follow_up import with_sizes_of
+from conclave.checking.asking.search import Check
+from conclave.checking.cutoffs import cutoffs_of
+from conclave.checking.evidence import BoundedBy, Evidence, if_cut_short
+from conclave.checking.questions import FIRST_BUDGET
+from conclave.engines.counterexamples.confirm import reachability_goal
+from conclave.language.formulas.formula import CtlFormula, Formula, Implies, Not
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+
+_MAX_STATES = 1_000_000
+"""For the search with any number of early timeouts. So many take a second or two."""
+
+
+def missing_runs(check: Check) -> Iterator[Evidence]:
+    """Yield the limits on which each violation may depend."""
+    result = check.result
+    for prop, formula in check.request.selection.temporal:
+        violation = result.violated.get(prop.name)
+        if violation is None or not _may_need_run_with_faults(formula):
+            continue
+        limits = []
+        if not _outlasts_stalls(result.model, formula):
+            limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.STALL]
+        if has_unstated_budget(result.model) and not _is_dead_end(formula):
+            any_timing = with_sizes_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
+            found = check.explore(any_timing, [prop.name], _MAX_STATES)
+            yield from if_cut_short(found)
+            if prop.name not in found.violated:
+                limits.append(Cutoff(CutoffKind.EARLY_TIMEOUTS, f"with at most {FIRST_BUDGET} early timeout"))
+        yield BoundedBy(prop.name, tuple(limits))
+
+
+def _may_need_run_with_faults(formula: Formula, is_positive: bool = True) -> bool:
+    """Return whether a further run with faults can make the formula true; or false, unless ``is_positive``."""
+    match formula:
+        case Not(operand):
+            return _may_need_run_with_faults(operand, not is_positive)
+        case Implies(premise, conclusion):
+            return _may_need_run_with_faults(~premise | conclusion, is_positive)
+        case CtlFormula(path=path, avoids_faults=False) if (path == "E") == is_positive:
+            return True
+    return any(_may_need_run_with_faults(part, is_positive) for part in formula.parts)
+
+
+def _is_dead_end(formula: Formula) -> bool:
+    """Return whether the formula is ``AG(EF(p))``, which every state after a violation violates, too."""
+    return reachability_goal(formula) is not None and not isinstance(formula.parts[0], Implies)
+
+
+def _outlasts_stalls(model: Model, formula: Formula) -> bool:
+    budgets = [model.parameters.get(name) for name in (SLOW_LINKS, "pauses", "hangs")]
+    return _is_dead_end(formula) and UNLIMITED not in budgets

@@ -1,0 +1,24 @@
+"""The *unknown* of a property that needs some run, if an artificial limit may have cut off that run."""
+
+from conclave.base.deadline import Cause
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cutoffs
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Stop, Verdict
+
+_REMEDIES = {
+    CutoffKind.STALL: "give longest_stall=, or search further with --wider",
+    CutoffKind.EARLY_TIMEOUTS: "give early_timeouts=",
+}
+
+
+def stop_for_missing_run(violation: Verdict, cutoffs: tuple[Cutoff, ...]) -> Stop:
+    """Word why a violation is none: it needs the absence of a run, which a limit may have cut off."""
+    finding = "no run reaches such a state" if violation.lacks_witness else "it needs a run that does not exist"
+    reason = f"{finding} {describe_cutoffs(cutoffs)}, but there may be one beyond that"
+    remedies = [_REMEDIES[cutoff.kind] for cutoff in cutoffs if cutoff.kind in _REMEDIES]
+    return Stop(Cause.HORIZON, "; ".join([reason, *remedies]), Safeguard.MISSING_RUN)
+
+
+def may_lack_run(verdict: Verdict) -> bool:
+    """Return whether a property is unknown because a limit may have cut off the run that it needs."""
+    return Safeguard.MISSING_RUN in verdict.safeguards
