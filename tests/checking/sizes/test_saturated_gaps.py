@@ -335,4 +335,5 @@ def test_numbered_heartbeats(by_zones):
 
     wrapping = answer(question.edited("if serial >", "if serial % 65536 >"))
     assert wrapping.marks["uniqueness"] == BOUNDED
-    assert wrapping.marks["recovery"] == "unknown"  # each run without faults ends at the bound, as at a ``within``
+    # Each run without faults ends at the bound. Zones see that it has a leader there; ticks ask for an endless run.
+    assert wrapping.marks["recovery"] == (BOUNDED if by_zones else "unknown")
