@@ -83,7 +83,7 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
-    elif configuration.is_of_earlier_version:
+    elif configuration.may_predate("0.11.0") and not configuration.is_shipped:  # later ones store the same kinds
         for one in new:
             if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
                 yield Entry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
