@@ -10,12 +10,12 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Cause
+from conclave.checking import budgets
 from conclave.checking.adapters.auto import unbounded_first
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.follow_up import as_sample, follow_up
 from conclave.checking.asking.log import recording
 from conclave.checking.asking.search import Check
-from conclave.checking.beyond import compiled_runs, look
 from conclave.checking.dispatch import dispatch
 from conclave.checking.further import more_early_timeouts
 from conclave.checking.run_engine import run_engine
@@ -55,9 +55,9 @@ def outcomes(result):
 
 @pytest.fixture(autouse=True)
 def few_walks(monkeypatch):
-    for name in ("_WORK", "_WORK_FOR_COUNTERS", "_SETTLING_WORK"):
-        monkeypatch.setattr(look, name, 1_000)
-    monkeypatch.setattr(compiled_runs, "_STEPS", 5_000)
+    for name in ("WALK_STEPS", "BRIEF_WALK_STEPS", "SETTLING_WALK_STEPS"):
+        monkeypatch.setattr(budgets, name, 1_000)
+    monkeypatch.setattr(budgets, "COMPILED_WALK_STEPS", 5_000)
 
 
 @pytest.mark.parametrize("seed", seeds(2, 8))

@@ -10,10 +10,10 @@ from hypothesis import strategies as st
 
 from conclave import invariant
 from conclave.base.deadline import Deadline
+from conclave.checking import budgets
 from conclave.checking.asking import background
 from conclave.checking.asking.log import recording
-from conclave.checking.beyond import compiled_runs, look, revision
-from conclave.checking.further import rivals
+from conclave.checking.beyond import look, revision
 from conclave.checking.run_engine import run_engine
 from conclave.models.raft import Raft
 from conclave.semantics.requests.request import Request
@@ -36,8 +36,8 @@ def summary(model, names, may_fork):
 @pytest.fixture(autouse=True, scope="module")
 def few_walks():
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(look, "_WORK", 4_000)
-        patch.setattr(compiled_runs, "_STEPS", 20_000)
+        patch.setattr(budgets, "WALK_STEPS", 4_000)
+        patch.setattr(budgets, "COMPILED_WALK_STEPS", 20_000)
         yield
 
 
@@ -95,7 +95,7 @@ class Modest(Raft):
 @pytest.mark.parametrize("max_states", [10**6, middle(0)])
 @pytest.mark.parametrize(("quorum", "outcome"), [(1, Outcome.VIOLATED), middle(2, Outcome.HOLDS)])
 def test_rivals_in_the_background_count_although_another_invariant_fails(quorum, outcome, max_states, monkeypatch):
-    monkeypatch.setattr(rivals, "_MAX_STATES", max_states)
+    monkeypatch.setattr("conclave.checking.budgets.RIVALS_STATES", max_states)
     request = Request(Modest(n=3, quorum=quorum), properties=["uniqueness", "nobody leads"], threads=2, may_fork=True)
     with recording() as log:
         result = run_engine(request, "auto")

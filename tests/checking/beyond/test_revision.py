@@ -2,6 +2,7 @@
 
 from conclave import Model, Var, check, invariant, rule, within
 from conclave.base.deadline import OutOfTime
+from conclave.checking import budgets
 from conclave.checking.beyond import look
 
 
@@ -20,7 +21,7 @@ class Climb(Model):
 
 def test_a_note_says_that_no_run_was_tried(monkeypatch):
     assert check(Climb).violated
-    monkeypatch.setattr(look, "_WORK", 0)
+    monkeypatch.setattr(budgets, "WALK_STEPS", 0)
     assert any(note.startswith("no run beyond the horizon") for note in check(Climb).notes)
 
 

@@ -98,7 +98,7 @@ def test_the_bound_is_named_if_any_timing_is_out_of_reach():
 
 
 def test_runs_beyond_the_covered_bound_are_sampled(monkeypatch):
-    monkeypatch.setattr("conclave.checking.further.more_early_timeouts._MAX_STATES", 4)
+    monkeypatch.setattr("conclave.checking.budgets.EARLY_TIMEOUTS_STATES", 4)
     assert "uniqueness" in check(Impatient, patience=5, floods=True).violated
 
 

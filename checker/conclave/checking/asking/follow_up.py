@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.request import Request
@@ -21,8 +22,6 @@ GRACE_SECONDS = 1.5
 """A test of "holds" may exceed the time limit by this much, which compiling a small model and sampling it take. With
 less, an engine that spends all the time on one property loses its proofs of the others.
 """
-SAMPLED_RUNS = 2_000
-"""These take about as long as compiling a model with three nodes, so fewer would save little."""
 _SAMPLE_MEMORY = 16 << 20
 """A sample stores no states, and gets this much even if a search on disk has less."""
 
@@ -56,7 +55,7 @@ def budget_for_widening(request: Request) -> Deadline:
     return Deadline(seconds, has_grace=False)
 
 
-def as_sample(request: Request, runs: int = SAMPLED_RUNS) -> Request:
+def as_sample(request: Request, runs: int = budgets.SAMPLED_RUNS) -> Request:
     memory = max(request.memory, _SAMPLE_MEMORY)
     return replace(request, deadline=with_grace(request.deadline), memory=memory, options={RUNS.name: runs})
 

@@ -8,6 +8,7 @@ from functools import cache
 from random import Random
 
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.background import Job, key_of
 from conclave.checking.asking.log import logged
 from conclave.checking.lifted.lifting import lift_by
@@ -29,10 +30,6 @@ _ROOM = 8
 """How far numbers may grow. Wider types take longer to compile."""
 _COMPILER_WORK = WORK_PER_SECOND // 2
 """A model that is harder to compile gets no such runs."""
-_STEPS = 400_000
-"""These take as long as the compilation. A tenth fails ``test_terms_that_wrap_around_meet_in_a_rare_run``, and more
-slow down KRaft in ``python -m benchmarks --brief``.
-"""
 _STEPS_PER_RUN = 120
 """Longer runs mostly end anyway, when a number has used up ``_ROOM``."""
 _START_STEPS = 30
@@ -72,7 +69,7 @@ def _violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Iter
     only_start = embed(random_initial_state(model, random)) if _has_one_start(model) else None
     steps = 0
     undecided = set(properties)
-    while undecided and steps < _STEPS:
+    while undecided and steps < budgets.COMPILED_WALK_STEPS:
         start = only_start or embed(random_initial_state(model, random))
         walker.walk_randomly(pack(start), random.getrandbits(64))
         steps += _START_STEPS + walker.length

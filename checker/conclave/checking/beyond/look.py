@@ -18,6 +18,7 @@ from random import Random
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
+from conclave.checking import budgets
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
@@ -55,16 +56,6 @@ from conclave.semantics.traces.widened_model import embed_state, has_bound
 # Too little work leaves a ◐ that a walk would have refuted, and too much slows down every check
 # with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.
 
-_WORK = 20_000
-"""The steps that the walks may execute, in under a second. A tenth fails
-``test_a_bound_that_few_runs_reach_is_passed``, and more slow down KRaft in ``python -m benchmarks --brief``.
-"""
-_WORK_FOR_COUNTERS = 6_000
-"""Likewise for a brief sample, which only has to try the runs in which counters drift apart. More slow down Paxos."""
-_GUESSING_WORK = 2_000
-"""For ``has_near_bound``, which decides no verdict. VR in the same benchmark spends this in vain."""
-_REPORT_WORK = 10_000
-"""For each way of shortening a counterexample. With fewer, it keeps needless steps."""
 _RESERVE = 0.5
 """The share of the remaining steps that one attempt at a loop leaves. With 0, one hard proof starves the others."""
 
@@ -81,11 +72,9 @@ _FOLLOWING_SHARE = 0.6
 _MAX_BACKTRACK = 8
 """They leave that way up to so many steps before its end, which may be a dead end."""
 _MAX_DISTANCE = 1000
-"""Each walk inspects that way again, so a longer one would use up the work. 10 fails the test of ``_WORK``."""
+"""Each walk inspects that way again, so a longer one would use up the work. 10 fails the test of ``WALK_STEPS``."""
 
-# ``test_after_faults.py`` misses a loop with a tenth of this work or of these steps, and without disturbances.
-_SETTLING_WORK = 6_000
-"""For runs that are fair after their last fault. If they shared ``_WORK``, a large model would leave them none."""
+# ``test_after_faults.py`` misses a loop with a tenth of the budget or of these steps, and without disturbances.
 _SETTLING_STEPS = 300
 """Enough for several elections, so that a loop of them can close."""
 _SETTLING_WALKS = 40
@@ -137,7 +126,7 @@ def report_on_walks(model: Model, sample: Sample) -> WalkReport | None:
 def has_near_bound(model: Model, sample: Sample) -> bool:
     """Guess whether the model reaches its horizon. Some bounds are only a precaution."""
     with suppress(_Obstacle, OutOfWork):
-        _Search(model, Stepper(_lifted(model, sample), Work(_GUESSING_WORK), ()), sample).walk_to_bound()
+        _Search(model, Stepper(_lifted(model, sample), Work(budgets.GUESSING_STEPS), ()), sample).walk_to_bound()
         return True
     return False
 
@@ -192,7 +181,7 @@ def _walked(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
 
 def _walked_with_room(model: Model, sample: Sample, unbounded: Unbounded) -> "_Search":
     """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
-    work = Work(_WORK_FOR_COUNTERS if sample.is_brief else _WORK)
+    work = Work(budgets.BRIEF_WALK_STEPS if sample.is_brief else budgets.WALK_STEPS)
     lifted = _lifted(model, sample)
     extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
     extensible = {name: size for name, size in extensible.items() if name not in sample.ranges}
@@ -311,13 +300,13 @@ class _Search:
         """
         work = self._stepper.work
         try:
-            with work.separately(_SETTLING_WORK), suppress(OutOfWork):
+            with work.separately(budgets.SETTLING_WALK_STEPS), suppress(OutOfWork):
                 for number in range(_SETTLING_WALKS):
                     if searches := [search for search in self._liveness.values() if not search.is_done]:
                         with suppress(ModelFault):
                             self._settle(searches, _DISTURBANCES[number % len(_DISTURBANCES)])
         except TypeTooSmall:
-            work.steps = _WORK  # The whole search begins again.
+            work.steps = budgets.WALK_STEPS  # The whole search begins again.
             raise
 
     def _settle(self, searches: Collection[LoopSearch], disturbances: int) -> None:
@@ -339,7 +328,7 @@ class _Search:
         search = self._liveness.get(name)
         if search is None or search.is_done:
             return
-        with self._stepper.work.separately(_SETTLING_WORK), suppress(OutOfWork, ModelFault):
+        with self._stepper.work.separately(budgets.SETTLING_WALK_STEPS), suppress(OutOfWork, ModelFault):
             prefix = self._stepper.repeat(trace)
             for _ in range(_SETTLING_WALKS):
                 self._take_turns(prefix.prefix(len(prefix.edges)), [search])
@@ -358,7 +347,7 @@ class _Search:
         job = compiled_runs(self._model, self.ranges, names)
         found = background.answer(job.key)
         for name, trace in (job.work() if found is None else found).items():
-            work.steps = _REPORT_WORK
+            work.steps = budgets.SHORTENING_STEPS
             with suppress(OutOfWork):
                 self._safety[name].inspect(self._stepper.repeat(trace))
 
@@ -410,12 +399,12 @@ class _Search:
     def revise(self, verdict: Verdict) -> Verdict:
         """Return the verdict that the search has found for the same property, or else ``verdict``."""
         work = self._stepper.work
-        work.steps = _REPORT_WORK
+        work.steps = budgets.SHORTENING_STEPS
         findings = Findings(self._model, self._stepper, verdict)
         safety = self._safety.get(verdict.property)
         if safety is not None and safety.found is not None:
             safety.shorten()
-            work.steps = _REPORT_WORK
+            work.steps = budgets.SHORTENING_STEPS
             safety.delete_faults()
             return findings.of_bad_state(safety.found)
 
@@ -423,5 +412,5 @@ class _Search:
         if liveness is None or liveness.found is None:
             return verdict
         liveness.delete_steps()
-        work.steps = _REPORT_WORK
+        work.steps = budgets.SHORTENING_STEPS
         return findings.of_loop(liveness.found)

@@ -11,6 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from random import Random
 
+from conclave.checking import budgets
 from conclave.checking.beyond.wider_bounds import IsSpurious
 from conclave.checking.lifted.deletion import Candidate, Shrinker
 from conclave.checking.lifted.induction import Repetition, is_fair, prove_repetition
@@ -30,10 +31,6 @@ _MIN_ROUNDS = 4
 """So many rounds suffice if the numbers then leave the room of the lifted model."""
 _MAX_PERIOD = 5
 """A loop whose rounds repeat with a longer period, as ``term % 6`` does, stays without a proof."""
-_PROOF_WORK = 6000
-"""The steps that a search gains when it first finds a fair loop."""
-_FAIR_LOOP_WORK = 60_000
-"""The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
 _REPLAY_WORK = 20
 """What each step of a spurious loop costs. If it were free, a model with many such loops would replay hundreds."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
@@ -77,8 +74,8 @@ class LoopSearch:
         self._step_names = {name: list(parse_step_names(stepper.model, name)) for name in steps_of(formula)}
         self._obligations = progress_obligations(formula) or [ProgressObligation()]
         self._attempts = 0
-        self._bonus = _PROOF_WORK
-        self._fair_loop_work: float = _FAIR_LOOP_WORK
+        self._bonus = budgets.LOOP_PROOF_STEPS
+        self._fair_loop_work: float = budgets.FAIR_LOOP_STEPS
         self.found: Loop | None = None
 
     @property

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.beyond.unbounded_copy import unbounded_copy
 from conclave.checking.evidence import (
@@ -27,15 +28,6 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import early_timeouts_suffix
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
-
-_MIN_STATES = 400_000
-"""A copy of this size takes a second or two, so every check can afford it."""
-_MAX_STATES = 200_000
-"""After a longer search of a model with counters, the copy would take that time again, and mostly not end."""
-_SHARE = 0.2
-"""The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
-_FACTOR_IF_UNKNOWN = 10
-"""Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
 
 
 @dataclass(frozen=True)
@@ -78,11 +70,15 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     is_needed = any(v.property in names and v.outcome is Outcome.UNKNOWN for v in bounded.verdicts)
     states = bounded.figures.states if bounded.figures is not None and bounded.is_complete else None
     has_loops = any(prop.name in names for prop, _ in request.selection.temporal) and not bounded.model.counting
-    may_prove = states is not None and states <= _MAX_STATES and not early_timeouts_suffix(bounded.model)
+    may_prove = (
+        states is not None and states <= budgets.MAX_STATES_BEFORE_COPY and not early_timeouts_suffix(bounded.model)
+    )
     if not (is_needed or has_loops or may_prove):
         return Unbounded()
 
-    limit = max(_MIN_STATES, int(_SHARE * (states or 0))) * (_FACTOR_IF_UNKNOWN if is_needed else 1)
+    limit = max(budgets.UNBOUNDED_COPY_STATES, int(budgets.UNBOUNDED_COPY_SHARE * (states or 0))) * (
+        budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN if is_needed else 1
+    )
     question = follow_up(request, bounded.model, names, limit)
     known = request.budget
     budget = Budget(has_many_states=True, drops_messages=known.drops_messages, has_many_zones=known.has_many_zones)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from conclave.checking import budgets
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
 from conclave.language.data.sizes import resized
@@ -14,9 +15,6 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import LASTING_LEADER, takes_turns_by_default
-
-_MAX_STATES = 2_000_000
-"""Some seconds. No verdict depends on the answer."""
 
 
 def lasting_recovery(request: Request) -> Sequence[tuple[TemporalProperty, Formula]]:
@@ -34,7 +32,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
     lasting = check.result.lasting_leader
     if lasting is None or lasting.horizon:
         model = resized(check.widest_model, {LASTING_LEADER: 1})  # a bound on the terms would end the changes
-        found = check.explore(model, [proof.property], _MAX_STATES, may_interpret=True)
+        found = check.explore(model, [proof.property], budgets.CHANGING_LEADERS_STATES, may_interpret=True)
         lasting = found.verdict(proof.property)
         if found.interrupted:
             yield CutShort(is_interrupted=True)

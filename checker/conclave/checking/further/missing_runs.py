@@ -6,6 +6,7 @@ if the run can use up its stalls and pauses without leaving it, since no limit m
 
 from collections.abc import Iterator
 
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import with_sizes_of
 from conclave.checking.asking.search import Check
 from conclave.checking.cutoffs import cutoffs_of
@@ -18,9 +19,6 @@ from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
-
-_MAX_STATES = 1_000_000
-"""For the search with any number of early timeouts. So many take a second or two."""
 
 
 def missing_runs(check: Check) -> Iterator[Evidence]:
@@ -35,7 +33,7 @@ def missing_runs(check: Check) -> Iterator[Evidence]:
             limits += [cutoff for cutoff in cutoffs_of(result, violation) if cutoff.kind is CutoffKind.STALL]
         if has_unstated_budget(result.model) and not _is_dead_end(formula):
             any_timing = with_sizes_of(result.model, with_early_timeouts(check.request.model, UNLIMITED))
-            found = check.explore(any_timing, [prop.name], _MAX_STATES)
+            found = check.explore(any_timing, [prop.name], budgets.MISSING_RUNS_STATES)
             yield from if_cut_short(found)
             if prop.name not in found.violated:
                 limits.append(Cutoff(CutoffKind.EARLY_TIMEOUTS, f"with at most {FIRST_BUDGET} early timeout"))
@@ -60,5 +58,5 @@ def _is_dead_end(formula: Formula) -> bool:
 
 
 def _outlasts_stalls(model: Model, formula: Formula) -> bool:
-    budgets = [model.parameters.get(name) for name in (SLOW_LINKS, "pauses", "hangs")]
-    return _is_dead_end(formula) and UNLIMITED not in budgets
+    faults = [model.parameters.get(name) for name in (SLOW_LINKS, "pauses", "hangs")]
+    return _is_dead_end(formula) and UNLIMITED not in faults

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import as_search, follow_up, with_sizes_of
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
@@ -34,8 +35,6 @@ from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
-_MAX_STATES = 1_000_000
-"""A second or two, which a larger model loses. With a third, ``benchmarks/drafts/vote.py crashes=1`` covers less."""
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _USUAL_GROWTH = 25
@@ -44,8 +43,6 @@ _USUAL_GROWTH = 25
 With much less, ``randomized-tolerant crashes=1`` makes one more search in vain. With much more, further models lose the
 partial search with three, and the violations that only it would find.
 """
-_FEW_STATES = 5_000
-"""Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
 _SAMPLED = "runs with more early timeouts were sampled"
 _TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
 
@@ -61,7 +58,7 @@ def start_any_timing(check: Check, of_states: Run) -> None:
         return
 
     model = with_sizes_of(of_states.model, questions[0].model)
-    check.background.start_search(as_search(follow_up(request, model, names, _MAX_STATES)), check.ask)
+    check.background.start_search(as_search(follow_up(request, model, names, budgets.EARLY_TIMEOUTS_STATES)), check.ask)
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.checking.beyond.look import start_compiled_runs
 
@@ -82,7 +79,11 @@ def _witnesses(request: Request) -> set[str]:
 
 
 def _has_few_states(result: Run) -> bool:
-    return result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES
+    return (
+        result.figures is not None
+        and result.figures.complete
+        and result.figures.states <= budgets.EARLY_TIMEOUTS_GRAPH_STATES
+    )
 
 
 def _is_about_states(request: Request, name: str) -> bool:
@@ -107,7 +108,9 @@ def _needs_sample(request: Request, verdict: Verdict) -> bool:
 def _may_fit(first: Run, budget: int) -> bool:
     """Return whether a search with this many early timeouts may end, to judge by the one with 1."""
     figures = first.figures
-    return figures is None or (figures.complete and _MIN_GROWTH * (budget - 1) * figures.states <= _MAX_STATES)
+    return figures is None or (
+        figures.complete and _MIN_GROWTH * (budget - 1) * figures.states <= budgets.EARLY_TIMEOUTS_STATES
+    )
 
 
 class _Search:
@@ -193,7 +196,7 @@ class _Search:
         yield unlimited  # it needs no counter, and so often has no more states than the smallest bound
 
         figures = self._first.figures
-        expects_three = figures is None or _USUAL_GROWTH * figures.states <= _MAX_STATES
+        expects_three = figures is None or _USUAL_GROWTH * figures.states <= budgets.EARLY_TIMEOUTS_STATES
         if expects_three and self._is_any_open_at(FIRST_BUDGET):
             yield three
         if self._is_any_open_at(FIRST_BUDGET):
@@ -205,7 +208,7 @@ class _Search:
         return any(self._covered[name] == budget for name in self._open)
 
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
-        request = follow_up(limits, with_sizes_of(self._sized, question.model), names, _MAX_STATES)
+        request = follow_up(limits, with_sizes_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
         return replace(request, on_progress=limits.on_progress, budget=limits.budget)
 
     def _explore(self, request: Request, _: str) -> Run:

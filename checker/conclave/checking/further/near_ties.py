@@ -13,6 +13,7 @@ from math import ceil
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import exact
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.search import Check
 from conclave.checking.decision import has_run
@@ -36,8 +37,6 @@ _PARTS_FOR_ZONES = 100
 _PARTS_FOR_TICKS = 4
 _MANY_STATES = 100_000
 _MANY_ZONES = 20_000
-_MIN_STATES = 500_000
-"""The finer search may take this many, or four times as many as the first."""
 _APPROACHED = "outages come as close to this time as timers can come to a tie"
 
 
@@ -154,7 +153,7 @@ def _explore(check: Check, model: Model, names: list[str], has_zones: bool) -> R
     figures = check.result.figures
     finer = copy(check)
     finer.request = replace(check.request, prefers_zones=has_zones)
-    max_states = max(_MIN_STATES, 4 * figures.states if figures else 0)
+    max_states = max(budgets.NEAR_TIES_STATES, 4 * figures.states if figures else 0)
     return finer.explore(resized(model, {ONLY_UNTIED: 1}), names, max_states)
 
 

@@ -10,6 +10,7 @@ from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up, with_sizes_of
 from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
 from conclave.checking.asking.unknown import remedy_for
@@ -32,18 +33,13 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 _FEW_NODES = 3
 """Beside a proof for every n, which ignores the given number."""
-_MAX_STATES = 500_000
-"""With more, a model with many nodes loses more time in every check: see Paxos in ``python -m benchmarks --brief``.
-
-The search is not skipped if it cannot end, since its first levels have violations that are too rare for the sample.
-"""
 
 
 def start_rivals(check: Check) -> None:
     """Search beside the first question. Only open sizes would have to wait for its answer."""
     rivals = _with_rivals(check)
     if rivals is not None and not open_sizes(rivals.model) and check.engine != SIMULATE:
-        question = follow_up(check.request, rivals.model, _invariants(check.request), _MAX_STATES)
+        question = follow_up(check.request, rivals.model, _invariants(check.request), budgets.RIVALS_STATES)
         check.background.start_search(question, partial(search_or_sample, check.ask))
 
 
@@ -83,7 +79,7 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
     request = check.request
     if check.result.interrupted:
         raise Interrupted("interrupted")
-    question = follow_up(request, with_sizes_of(check.result.model, model), names, _MAX_STATES)
+    question = follow_up(request, with_sizes_of(check.result.model, model), names, budgets.RIVALS_STATES)
     question = replace(question, on_progress=request.on_progress, budget=request.budget)
     found = check.background.search(question, partial(search_or_sample, check.ask))
     # In the background, a violation of another invariant may have ended the work.

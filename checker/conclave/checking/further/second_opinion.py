@@ -9,6 +9,7 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Guarded, Vacuous, if_cut_short
 from conclave.language.election import Election
@@ -22,10 +23,6 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
 
 _RECOVERY = "recovery"
-_MAX_STATES = 200_000
-"""About a second with the state graph. More would cost ``por`` and ``bdd`` their lead in ``benchmarks.default``.
-Walks test the horizon of a larger model. Nothing else tests ties, so their search has no limit.
-"""
 
 
 def second_opinion(check: Check) -> Iterator[Evidence]:
@@ -40,7 +37,9 @@ def second_opinion(check: Check) -> Iterator[Evidence]:
     with suppress(ModelFault, ModelMistake):  # a prover may accept a larger model than the explorer does
         proofs = [v for v in proofs if v.horizon or has_ties or (v.property == _RECOVERY and _may_be_excused(model))]
         if proofs:
-            found = check.explore(model, [proof.property for proof in proofs], None if has_ties else _MAX_STATES)
+            found = check.explore(
+                model, [proof.property for proof in proofs], None if has_ties else budgets.SECOND_OPINION_STATES
+            )
             yield from if_cut_short(found)
             for proof in proofs:
                 explored = found.verdict(proof.property)

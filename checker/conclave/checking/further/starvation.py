@@ -7,6 +7,7 @@ from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_sizes_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.asking.unknown import remedy_for, starvation_reason
@@ -30,11 +31,6 @@ NONE_STARVES = Assumption(
     text="no loop of steps keeps a timeout from expiring; the search for one did not finish",
 )
 
-_MAX_STATES = 300_000
-"""A second or two with the state graph. A larger model is sampled first, and then given to all engines."""
-_RUNS = 500
-"""Each run is searched for a loop, which costs far more than taking it."""
-
 
 def starved_timeouts(check: Check) -> Iterator[Evidence]:
     """Doubt the verdicts about all runs if a timeout can starve, since what follows it is missing from them."""
@@ -47,30 +43,30 @@ def starved_timeouts(check: Check) -> Iterator[Evidence]:
     own = budget_of(request.model)
     assert own is not None
     covered = check.early_timeouts
-    budgets = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
-    budgets = {name: budget for name, budget in budgets.items() if budget != UNLIMITED}  # else no timeout has to wait
+    early = {v.property: covered.get(v.property, own) for v in result.verdicts if _is_about_all_runs(v)}
+    early = {name: budget for name, budget in early.items() if budget != UNLIMITED}  # else no timeout has to wait
     proofs = proofs_against_starvation(request, result)
-    if not proofs and result.counted is not None and max(budgets.values(), default=own) == own:
+    if not proofs and result.counted is not None and max(early.values(), default=own) == own:
         proofs = proofs_against_starvation(request, result.counted)
-    if not budgets or (proofs and _covers_all_runs(request, result, proofs, max(budgets.values()))):
+    if not early or (proofs and _covers_all_runs(request, result, proofs, max(early.values()))):
         return
 
     found = next((verdict for verdict in result.verdicts if describe_starvation(verdict.trace)), None)
     if found is None and not result.interrupted:
-        budget = max(budgets.values())
+        budget = max(early.values())
         same = [proof for proof in proofs if covered.get(proof.property, own) == budget]
         found = _ask_about_starvation(request, result, budget, same, check.ask)
 
     if found is not None and shows_starvation(found):
-        yield Doubt(budgets, Stop(Cause.INCONCLUSIVE, starvation_reason(found), Safeguard.STARVATION), found)
+        yield Doubt(early, Stop(Cause.INCONCLUSIVE, starvation_reason(found), Safeguard.STARVATION), found)
     elif found is None or is_unfinished(found):
         cause = _obstacle(check, found)
         yield CutShort(cause is Cause.INTERRUPT)
         if cause is None:
-            yield from (Assumed(name, [NONE_STARVES]) for name in budgets)
+            yield from (Assumed(name, [NONE_STARVES]) for name in early)
         else:
             problem = "the search for a loop that keeps a timeout from expiring did not finish"
-            yield Doubt(budgets, Stop(cause, f"{problem}; {remedy_for(cause)}"))
+            yield Doubt(early, Stop(cause, f"{problem}; {remedy_for(cause)}"))
 
 
 def _obstacle(check: Check, found: Verdict | None) -> Cause | None:
@@ -115,12 +111,12 @@ def search_starvation(request: Request, ask: Ask) -> Verdict | None:
     name = NO_STARVED_TIMEOUT.name
     model = resized(request.model, {LASTING_FAULTS: 1}) if fairness_for_starvation(request.model) else request.model
     question = follow_up(request, model, [name], request.max_states)
-    short = replace(question, max_states=_MAX_STATES, deadline=with_grace(request.deadline))
+    short = replace(question, max_states=budgets.STARVATION_STATES, deadline=with_grace(request.deadline))
     with suppress(ModelMistake):
         found = search(ask, short).verdict(name)
         if not is_unfinished(found) or found.cause is Cause.INTERRUPT:
             return found
-        sampled = search(ask, as_sample(question, _RUNS), SIMULATE).verdict(name)
+        sampled = search(ask, as_sample(question, budgets.STARVATION_RUNS), SIMULATE).verdict(name)
         if shows_starvation(sampled):
             return sampled
         if sampled.cause is Cause.INTERRUPT or request.max_states is not None:

@@ -5,6 +5,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
 from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.search import search
@@ -23,11 +24,6 @@ from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 
-MAX_ZONES = 150_000
-"""A few seconds. Folding that takes more is mostly no smaller than the search with the longest stall."""
-_MIN_ZONES = 20_000
-_ZONES_PER_EXACT_STATE = 4
-
 
 def any_stall(request: Request, result: Run, max_zones: int | None = None) -> Iterator[Evidence]:
     """``result`` is about some bounded stall. The budget keeps the folded search, for the scopes that follow."""
@@ -36,7 +32,9 @@ def any_stall(request: Request, result: Run, max_zones: int | None = None) -> It
         return
     if request.budget.folded is None:
         states = 0 if result.figures is None else result.figures.states
-        limit = max_zones or min(max(_ZONES_PER_EXACT_STATE * states, _MIN_ZONES), MAX_ZONES)
+        limit = max_zones or min(
+            max(budgets.FOLDED_ZONES_PER_STATE * states, budgets.MIN_FOLDED_ZONES), budgets.MAX_FOLDED_ZONES
+        )
         with suppress(ModelMistake), asking("any stall"):
             model = resized(result.model, {EXTRA_STALL: 0})
             question = follow_up(request, model, [proof.property for proof in proofs], limit)

@@ -277,7 +277,8 @@ def is_unlikely_to_end(progress: Progress, elapsed: float, limit: float) -> bool
 
 
 def _answer(request: Request, scopes: list[EasierScope], check: Callable[[Request], Run]) -> Iterator[_Report]:
-    from conclave.checking.scopes.any_stall import MAX_ZONES, any_stall
+    from conclave.checking.budgets import MAX_FOLDED_ZONES
+    from conclave.checking.scopes.any_stall import any_stall
 
     answers = Answers()
     too_large: list[EasierScope] = []
@@ -304,4 +305,4 @@ def _answer(request: Request, scopes: list[EasierScope], check: Callable[[Reques
             if line := describe_answers(title, found.verdicts):
                 yield report(scope, found, line)
             if line and scope.stall is not None:
-                yield report(scope, decide(found, any_stall(request, found, MAX_ZONES)), "")
+                yield report(scope, decide(found, any_stall(request, found, MAX_FOLDED_ZONES)), "")

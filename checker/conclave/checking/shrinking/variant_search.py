@@ -6,6 +6,7 @@ from contextlib import suppress
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking import budgets
 from conclave.checking.dispatch import dispatch
 from conclave.checking.shrinking.changes import Change
 from conclave.language.model import Model
@@ -16,14 +17,7 @@ from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Verdict
 
-# The user waits for these searches although the verdict is known. With lower limits, more counterexamples keep a
-# needless fault; no verdict changes. They count work, so that machines agree on the run. No benchmark measures them.
-
-_MAX_SEARCHES = 8
-_MAX_STATES = 200_000
-_MAX_STATES_OF_ACTORS = 5_000
 _MEMORY = 256 << 20
-_RUNS = 1_000
 _MAX_SECONDS = 30.0
 """The counts above bound the work. This limit is for actors with slow steps, and for models that compile slowly."""
 
@@ -55,7 +49,7 @@ class VariantSearch:
     def _ask(self, variant: Change, engine: str, name: str) -> Verdict | None:
         key = variant, engine
         has_time = self.deadline.remaining != 0 and not self.deadline.is_interrupted
-        if key not in self._results and len(self._results) < _MAX_SEARCHES and has_time:
+        if key not in self._results and len(self._results) < budgets.SHRINKING_SEARCHES and has_time:
             self._results[key] = self._search(variant, engine)
         return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
 
@@ -67,9 +61,9 @@ class VariantSearch:
                 memory=min(default_memory(), _MEMORY),
                 deadline=self.deadline,
                 threads=1,
-                options={RUNS.name: _RUNS} if engine == SIMULATE else {},
+                options={RUNS.name: budgets.SHRINKING_RUNS} if engine == SIMULATE else {},
                 is_bounded=True,
-                max_states=_MAX_STATES if self._is_compiled else _MAX_STATES_OF_ACTORS,
+                max_states=budgets.SHRINKING_STATES if self._is_compiled else budgets.SHRINKING_STATES_OF_ACTORS,
             )
             result = call_on_large_stack(lambda: dispatch(request, engine))
             self.deadline.is_interrupted |= result.interrupted and self.deadline.remaining != 0

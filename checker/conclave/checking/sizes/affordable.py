@@ -2,16 +2,14 @@
 
 from dataclasses import replace
 
+from conclave.checking import budgets
 from conclave.checking.questions import uses_zones
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
-_STATES = 20_000_000
-_ZONES = 500_000
-
 
 def affordable_states(has_zones: bool) -> int:
-    return _ZONES if has_zones else _STATES
+    return budgets.AFFORDABLE_ZONES if has_zones else budgets.AFFORDABLE_STATES
 
 
 def affordable(request: Request) -> Request:

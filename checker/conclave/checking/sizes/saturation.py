@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.spurious import SPURIOUS
 from conclave.checking.questions import uses_zones
@@ -50,8 +51,6 @@ Sized = Callable[[Request, Callable[[Request], Run] | None], Run]
 _WITNESS_BOUNDS = (2, 8)
 """Most elections are over by then."""
 _DOUBLINGS = 2
-_MIN_STATES = 300_000
-"""A search that follows the first may have this many, or four times as many as that."""
 _LONGEST_COUNT = 256
 _REAL_BITS = (16, 12, 10)
 _INEXACT = Stop(Cause.UNBOUNDED, "no violation with saturated gaps, but these may add runs", Safeguard.INEXACT_GAPS)
@@ -76,7 +75,7 @@ class _Saturation:
         self._sized = sized
         self._result = sized(request, self._search_with_room)
         states = 0 if self._result.figures is None else self._result.figures.states
-        self._limited = replace(request, max_states=request.max_states or max(_MIN_STATES, 4 * states))
+        self._limited = replace(request, max_states=request.max_states or max(budgets.SATURATION_STATES, 4 * states))
 
     def check(self) -> Run:
         names = join_with_and(self._numbers.names)

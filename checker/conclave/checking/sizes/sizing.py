@@ -16,6 +16,7 @@ from math import log2, perm
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
+from conclave.checking import budgets
 from conclave.checking.asking.log import call_engine
 from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
 from conclave.checking.questions import has_default_stall, uses_zones
@@ -63,12 +64,8 @@ from conclave.semantics.traces.trace import Trace
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
 
-_PROBE_STATES = 500_000
-"""Searched for violations once the states are known not to end. More would delay the advice on what grows."""
 _PROBE_ROUNDS = 2
 """How often the sizes are enlarged for such a search. Each round costs a slower compilation."""
-_SIZING_STATES = 3_000_000
-"""State limit of a search that only determines sizes, for which the user waits a few seconds at most."""
 _FIRST_CAPACITY = 8
 """The capacity of a FIFO link with which partial-order reduction starts, and the explorer at most. With less,
 most models that retry overflow, and are compiled twice.
@@ -152,7 +149,7 @@ def _sizing_request(request: Request) -> Request:
         properties=(NO_MODEL_ERROR.name,),
         options={},
         on_verdict=None,
-        max_states=_SIZING_STATES,
+        max_states=budgets.SIZING_STATES,
         ends_growth=False,
     )
 
@@ -462,7 +459,7 @@ class _SizeSearch:
             sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
             try:
                 larger = resized(result.model, sizes)
-                result = self._search(larger, options=options, max_states=_PROBE_STATES, is_endless=is_sample)
+                result = self._search(larger, options=options, max_states=budgets.PROBE_STATES, is_endless=is_sample)
             except (ModelMistake, GaveUp):
                 break
 

@@ -16,6 +16,7 @@ from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.base.thresholds import threshold
+from conclave.checking import budgets
 from conclave.checking.adapters.explorer.dropping import find_obsolete
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
@@ -87,8 +88,6 @@ _AUDITS = range(2, 20)
 """The number of random runs. Each takes about as long as a few thousand zones."""
 _TICKS_PER_STATE = 10
 """A zone has at least about one state for so many ticks of the longest duration. A hopeless search is not begun."""
-_TICK_STATES = 5_000_000
-"""The limit for what zones leave undecided: some seconds. After a violation, it is a tenth of that."""
 
 
 def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run]) -> Run:
@@ -104,7 +103,7 @@ def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run
     if not names or result.interrupted or result.lacked_resources:
         return result
 
-    limit = request.max_states or _TICK_STATES // (10 if result.violated else 1)
+    limit = request.max_states or budgets.TICK_STATES // (10 if result.violated else 1)
     assert result.figures is not None
     if result.figures.states * max(timing_of(request.model).waits.values()) > _TICKS_PER_STATE * limit:
         return result

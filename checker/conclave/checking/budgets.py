@@ -1,0 +1,84 @@
+"""How much a check spends on what nobody has asked for. The race of ``auto`` has its own figures.
+
+Budgets count work, so that all machines print the same verdicts. Only those of the last section go by the clock.
+"""
+
+# Further searches, in states.
+
+CHANGING_LEADERS_STATES = 2_000_000
+"""Some seconds. No verdict depends on the answer."""
+MISSING_RUNS_STATES = 1_000_000
+"""For the search with any number of early timeouts. So many take a second or two."""
+EARLY_TIMEOUTS_STATES = 1_000_000
+"""A second or two, which a larger model loses. With a third, ``benchmarks/drafts/vote.py crashes=1`` covers less."""
+EARLY_TIMEOUTS_GRAPH_STATES = 5_000
+"""Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
+NEAR_TIES_STATES = 500_000
+"""The finer search may take this many, or four times as many as the first."""
+RIVALS_STATES = 500_000
+"""With more, a model with many nodes loses more time in every check: see Paxos in ``python -m benchmarks --brief``.
+
+The search is not skipped if it cannot end, since its first levels have violations that are too rare for the sample.
+"""
+SECOND_OPINION_STATES = 200_000
+"""About a second with the state graph. More would cost ``por`` and ``bdd`` their lead in ``benchmarks.default``.
+Walks test the horizon of a larger model. Nothing else tests ties, so their search has no limit.
+"""
+STARVATION_STATES = 300_000
+"""A second or two with the state graph. A larger model is sampled first, and then given to all engines."""
+UNBOUNDED_COPY_STATES = 400_000
+"""A copy of this size takes a second or two, so every check can afford it."""
+MAX_STATES_BEFORE_COPY = 200_000
+"""After a longer search of a model with counters, the copy would take that time again, and mostly not end."""
+UNBOUNDED_COPY_SHARE = 0.2
+"""The copy of a large model gets this share of its states. A search that does not end adds that much time in vain."""
+UNBOUNDED_COPY_FACTOR_IF_UNKNOWN = 10
+"""Only the copy can decide what the horizon leaves unknown, so it may then have twice the states of the model."""
+SATURATION_STATES = 300_000
+"""A search that follows the first may have this many, or four times as many as that."""
+AFFORDABLE_STATES = 20_000_000
+AFFORDABLE_ZONES = 500_000
+PROBE_STATES = 500_000
+"""Searched for violations once the states are known not to end. More would delay the advice on what grows."""
+SIZING_STATES = 3_000_000
+"""State limit of a search that only determines sizes, for which the user waits a few seconds at most."""
+TICK_STATES = 5_000_000
+"""The limit for what zones leave undecided: some seconds. After a violation, it is a tenth of that."""
+MAX_FOLDED_ZONES = 150_000
+"""A few seconds. Folding that takes more is mostly no smaller than the search with the longest stall."""
+MIN_FOLDED_ZONES = 20_000
+FOLDED_ZONES_PER_STATE = 4
+
+# Seeded random runs.
+
+SAMPLED_RUNS = 2_000
+"""These take about as long as compiling a model with three nodes, so fewer would save little."""
+STARVATION_RUNS = 500
+"""Each run is searched for a loop, which costs far more than taking it."""
+COMPILED_WALK_STEPS = 400_000
+"""These take as long as the compilation. A tenth fails ``test_terms_that_wrap_around_meet_in_a_rare_run``, and more
+slow down KRaft in ``python -m benchmarks --brief``.
+"""
+WALK_STEPS = 20_000
+"""The steps that the walks may execute, in under a second. A tenth fails
+``test_a_bound_that_few_runs_reach_is_passed``, and more slow down KRaft in ``python -m benchmarks --brief``.
+"""
+BRIEF_WALK_STEPS = 6_000
+"""Likewise for a brief sample, which only has to try the runs in which counters drift apart. More slow down Paxos."""
+GUESSING_STEPS = 2_000
+"""For ``has_near_bound``, which decides no verdict. VR in the same benchmark spends this in vain."""
+SHORTENING_STEPS = 10_000
+"""For each way of shortening a counterexample. With fewer, it keeps needless steps."""
+SETTLING_WALK_STEPS = 6_000
+"""For runs that are fair after their last fault. If they shared ``WALK_STEPS``, a large model would leave them none."""
+LOOP_PROOF_STEPS = 6000
+"""The steps that a search gains when it first finds a fair loop."""
+FAIR_LOOP_STEPS = 60_000
+"""The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
+
+# Shrinking. With lower limits, more counterexamples keep a needless fault.
+
+SHRINKING_SEARCHES = 8
+SHRINKING_STATES = 200_000
+SHRINKING_STATES_OF_ACTORS = 5_000
+SHRINKING_RUNS = 1_000
