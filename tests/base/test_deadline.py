@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
 from conclave.checking.run_engine import run_engine
 from conclave.engines.smt.effort import METHODS
 from conclave.models.bully import Bully
@@ -151,3 +151,9 @@ def test_no_deadline_leaks_after_an_interrupt_at_a_block_boundary() -> None:
         never_left = deadline_scope(Deadline(0.0))
         never_left.__enter__()
     check_deadlines()
+
+
+@pytest.mark.parametrize("ending", [KeyboardInterrupt(), Interrupted(), Cause.INTERRUPT])
+def test_an_interrupt_is_ctrl_c_only_while_time_is_left(ending):
+    assert Deadline().is_ctrl_c(ending) and Deadline(1000).is_ctrl_c(ending)
+    assert Deadline(0).cause_of(ending) is Deadline(is_cancelled=True).cause_of(ending) is Cause.TIME

@@ -2,7 +2,7 @@
 
 Reading a deadline changes nothing. Polling it, with ``check_deadlines`` or ``check_time``, also runs its scheduler:
 engines that race have no thread to give them turns, so they get them whenever the work in this process polls. A long
-loop that reads ``remaining`` instead, so as to end without an exception, must call ``run_scheduler`` itself.
+loop that reads ``remaining`` instead, so as to end without an exception, must call ``attend`` itself.
 
 The first Ctrl-C is only recorded and raised at the next poll, because an exception raised in a finalizer would be lost.
 A second Ctrl-C raises at once, if that is safe. ``time_limit`` interrupts work that does not poll. Engines turn an
@@ -117,6 +117,27 @@ class Deadline:
             return 0.0
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
+    @property
+    def is_over(self) -> bool:
+        return self.remaining == 0
+
+    def cause_of(self, ending: BaseException | Cause) -> Cause:
+        """Return why work under this deadline has ended, given what the work has caught or reported.
+
+        A time limit interrupts the work in the same way as Ctrl-C, and only this method tells the two apart.
+        """
+        if isinstance(ending, MemoryError):
+            return Cause.MEMORY
+        if self.is_over:
+            return Cause.TIME
+        if isinstance(ending, GaveUp):
+            return ending.cause
+        return ending if isinstance(ending, Cause) else Cause.INTERRUPT
+
+    def is_ctrl_c(self, ending: BaseException | Cause = Cause.INTERRUPT) -> bool:
+        """Return whether the user has ended the work, which has met an interrupt or another ``ending``."""
+        return self.cause_of(ending) is Cause.INTERRUPT
+
     @contextmanager
     def paused(self) -> Iterator[None]:
         """Exclude the duration of the block from the elapsed time. No ``time_limit`` may be active."""
@@ -124,18 +145,44 @@ class Deadline:
         yield
         self.started += time.perf_counter() - paused_at
 
+    def attend(self) -> None:
+        """Attend to the work beside this: run the scheduler, and the callbacks of ``on_each_poll``."""
+        self.run_scheduler()
+        for caller, callback in _poll_callbacks.get():
+            if caller == current_thread_id():
+                callback()
+
     def check_time(self) -> None:
-        """Run the scheduler. Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
+        """Call ``attend``. Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
         if self.is_interrupted or any(watch.is_pressed for watch in _watches):
             self.is_reported = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        self.run_scheduler()
+        self.attend()
         if self.is_cancelled or self.is_needless() or (self.seconds is not None and self.elapsed > self.seconds):
             raise OutOfTime.after(self)
 
 
 _deadlines: ContextVar[tuple[Deadline, ...]] = ContextVar("deadlines", default=())
 """The active deadlines, outermost first."""
+
+
+ThreadId = tuple[int, int]
+_poll_callbacks: ContextVar[tuple[tuple[ThreadId, Callable[[], None]], ...]] = ContextVar("poll callbacks", default=())
+
+
+def current_thread_id() -> ThreadId:
+    """Identify this thread among those of all processes. Forks and other threads may inherit its context variables."""
+    return os.getpid(), threading.get_ident()
+
+
+@contextmanager
+def on_each_poll(callback: Callable[[], None]) -> Iterator[None]:
+    """During the block, call back whenever this thread polls any deadline."""
+    token = _poll_callbacks.set((*_poll_callbacks.get(), (current_thread_id(), callback)))
+    try:
+        yield
+    finally:
+        _poll_callbacks.reset(token)
 
 
 def check_deadlines() -> None:
@@ -324,7 +371,7 @@ class _Alarm(Deadline):
     """Emulates SIGALRM outside the main thread, where it can only fire in ``check_deadlines``."""
 
     def check_time(self) -> None:
-        if self.remaining == 0:
+        if self.is_over:
             self.seconds = self.elapsed + GRACE_SECONDS
             raise KeyboardInterrupt
 
@@ -345,7 +392,7 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
         with alarm:
             yield
     except KeyboardInterrupt:
-        if deadline.remaining != 0:
+        if deadline.is_ctrl_c():
             raise
         raise OutOfTime.after(deadline) from None
     finally:

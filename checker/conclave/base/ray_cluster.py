@@ -72,8 +72,8 @@ class RayCluster:
         started = time.monotonic()
         has_notified = False
         while not self.ray.wait(calls, num_returns=1, timeout=POLL_SECONDS)[0]:
-            deadline.run_scheduler()
-            if deadline.remaining == 0:
+            deadline.attend()
+            if deadline.is_over:
                 raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
             if not has_notified and time.monotonic() - started > _NOTICE_SECONDS:
                 print(f"conclave: waiting for {self._awaited}; Ctrl-C ends it", file=sys.stderr, flush=True)

@@ -120,7 +120,7 @@ def _check_as_superseded(
     """Judge a proof of the weaker form that its property has in version 0.8. Return None if it is no such proof."""
     name = origin.property
     weaker = superseded_properties(type(model)).get(name)
-    if weaker is None or budget.remaining == 0 or budget.is_interrupted:
+    if weaker is None or budget.is_over or budget.is_interrupted:
         return None
     check = _check_proof(text, title, replace(origin, property=weaker.name), model, budget)
     if not check.accepted:

@@ -51,7 +51,7 @@ def _with_late_interrupt(result: Run, deadline: Deadline) -> Run:
     if not deadline.is_interrupted:
         return result
     deadline.is_reported = True
-    return replace(result, interrupted=result.interrupted or deadline.remaining != 0)
+    return replace(result, interrupted=result.interrupted or deadline.is_ctrl_c())
 
 
 def _serve(check: Callable[[Request], Run], request: Request, channel: Channel) -> None:

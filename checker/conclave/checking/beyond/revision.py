@@ -99,9 +99,9 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
         return
     from conclave.checking.beyond.unbounded_search import Unbounded, check_unbounded, unbounded_evidence
 
-    is_over = result.interrupted or request.deadline.remaining == 0
+    is_over = result.interrupted or request.deadline.is_over
     unbounded = Unbounded() if is_over else check_unbounded(request, result, names)
-    if unbounded.is_cut_short or unbounded.is_interrupted or request.deadline.remaining == 0:
+    if unbounded.is_cut_short or unbounded.is_interrupted or request.deadline.is_over:
         yield CutShort(unbounded.is_interrupted)
     if unbounded.run is not None and ran_out_of_memory(unbounded.run):
         yield memory_note(request, "the search beyond the horizon")
@@ -117,7 +117,7 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
                 if not result.interrupted and not unbounded.is_interrupted:
                     walked += look_beyond(result, sample, unbounded, background)
         except GaveUp as problem:
-            yield CutShort(problem.cause is Cause.INTERRUPT and request.deadline.remaining != 0)
+            yield CutShort(request.deadline.is_ctrl_c(problem))
     yield from walked
     yield from unbounded_evidence(decide(result, walked), names, unbounded)
 

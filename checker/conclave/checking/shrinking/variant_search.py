@@ -48,7 +48,7 @@ class VariantSearch:
 
     def _ask(self, variant: Change, engine: str, name: str) -> Verdict | None:
         key = variant, engine
-        has_time = self.deadline.remaining != 0 and not self.deadline.is_interrupted
+        has_time = not self.deadline.is_over and not self.deadline.is_interrupted
         if key not in self._results and len(self._results) < budgets.SHRINKING_SEARCHES and has_time:
             self._results[key] = self._search(variant, engine)
         return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
@@ -66,6 +66,6 @@ class VariantSearch:
                 max_states=budgets.SHRINKING_STATES if self._is_compiled else budgets.SHRINKING_STATES_OF_ACTORS,
             )
             result = call_on_large_stack(lambda: dispatch(request, engine))
-            self.deadline.is_interrupted |= result.interrupted and self.deadline.remaining != 0
+            self.deadline.is_interrupted |= result.interrupted and self.deadline.is_ctrl_c()
             return result.verdicts
         return ()

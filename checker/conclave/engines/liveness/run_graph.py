@@ -461,7 +461,7 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
         progress = Progress(title, states, transitions, search.depth, remaining, used, request.memory, rate, seconds)
         if request.on_progress is not None:
             request.on_progress(replace(progress, has_all_states=True))
-        request.deadline.run_scheduler()
+        request.deadline.attend()
         if exploration.is_out_of_time:
             raise OutOfTime.after(request.deadline)
 

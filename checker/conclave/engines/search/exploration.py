@@ -113,7 +113,7 @@ class Exploration:
 
     @property
     def is_out_of_time(self) -> bool:
-        return self.request.deadline.remaining == 0
+        return self.request.deadline.is_over
 
     @property
     def is_complete(self) -> bool:
@@ -300,8 +300,7 @@ def explore(
     try:
         _run_in_slices(exploration, driver, monitor, optimizer, started, on_slice)
     except KeyboardInterrupt:
-        # A deadline interrupts in the same way as Ctrl-C.
-        exploration.interrupted = not exploration.is_out_of_time
+        exploration.interrupted = request.deadline.is_ctrl_c()
     finally:
         if optimizer is not None:
             optimizer.stop()
@@ -399,7 +398,7 @@ def _run_in_slices(
             request.on_progress(progress)
         if on_slice is not None:
             on_slice(exploration)
-        request.deadline.run_scheduler()
+        request.deadline.attend()
 
         slice_start = time.perf_counter()
         has_too_many_states = request.max_states is not None and search.states > request.max_states

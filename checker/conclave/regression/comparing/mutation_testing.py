@@ -249,7 +249,7 @@ def _limits(result: Run) -> tuple[str, ...]:
 def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_time: float | None) -> MutantResult:
     """Test one mutant. ``end_time`` is the deadline on the clock of ``time.time``."""
     deadline = Deadline(None if end_time is None else max(0.0, end_time - time.time()))
-    if deadline.remaining == 0:
+    if deadline.is_over:
         return MutantResult(mutant, MutantStatus.LEFT_OUT)
 
     try:

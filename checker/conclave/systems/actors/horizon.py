@@ -59,8 +59,8 @@ def _with_long_runs(request: Request, result: Run, check: _Check) -> Run:
     try:
         runs = simulate(quiet, bound_anew(request.model, last_tick=_LONG_RUNS["steps"]), check)
     except (GaveUp, KeyboardInterrupt):
-        cancel_alarm()  # it looks like an interrupt, and must not cost the verdicts of the search
-        return replace(result, interrupted=request.deadline.remaining != 0, is_cut_short=True)
+        cancel_alarm()  # it must not cost the verdicts of the search
+        return replace(result, interrupted=request.deadline.is_ctrl_c(), is_cut_short=True)
     found = {verdict.property: verdict for verdict in runs.with_traces}
 
     def merged(verdict: Verdict) -> Verdict:
@@ -69,5 +69,5 @@ def _with_long_runs(request: Request, result: Run, check: _Check) -> Run:
         return verdict
 
     verdicts = tuple(map(merged, result.verdicts))
-    is_cut_short = result.is_cut_short or runs.interrupted or request.deadline.remaining == 0
+    is_cut_short = result.is_cut_short or runs.interrupted or request.deadline.is_over
     return replace(result, verdicts=verdicts, interrupted=runs.interrupted, is_cut_short=is_cut_short)

@@ -296,7 +296,7 @@ class Numbering:
 
     def exceeds_limits(self, local: LocalState) -> bool:
         if self.deadline is not None:
-            return self.deadline.remaining == 0
+            return self.deadline.is_over
         factor = _BOUNDED_FACTOR if self.behavior.config.has_bound(local.me) else 1
         max_depth = MAX_DEPTH * max(factor, self.behavior.scale)
         return local.depth > max_depth or self.numbers[local] > MAX_STATES * factor

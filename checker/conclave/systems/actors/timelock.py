@@ -49,7 +49,7 @@ def withhold_if_time_stops(request: Request, result: Run) -> Run:
         stop = Stop(Cause.MEMORY, f"out of memory, {_UNTESTED}; {memory_remedy()}")
     except (GaveUp, KeyboardInterrupt) as problem:
         cancel_alarm()
-        if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+        if request.deadline.cause_of(problem) is Cause.TIME:
             stop = _OUT_OF_TIME
         elif isinstance(problem, GaveUp):
             stop = Stop(problem.cause, f"{problem}, {_UNTESTED}")

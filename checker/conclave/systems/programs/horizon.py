@@ -30,7 +30,7 @@ def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run
 
     # A second search may be cut short before it has found a violation again.
     is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)
-    has_time = not result.interrupted and request.deadline.remaining != 0
+    has_time = not result.interrupted and not request.deadline.is_over
     if any(map(ends_at_last_tick, result.verdicts)) and not is_refuted and has_time:
         world.extend_horizon()
     return _withhold_if_too_early(result)

@@ -103,7 +103,7 @@ class Portfolio:
             raise self._bug
         if not self._has_workers:
             return result
-        if self._request.deadline.remaining == 0:
+        if self._request.deadline.is_over:
             cancel_alarm()  # the workers' verdicts still count
         return self._merged(result)
 
@@ -121,12 +121,12 @@ class Portfolio:
             result = search(watched.keeping_partial_results(partial_results))
         except (GaveUp, KeyboardInterrupt) as problem:
             is_cancelled = self._deadline.is_cancelled and isinstance(problem, OutOfTime)
-            if request.deadline.remaining != 0 and not is_cancelled:
+            if not request.deadline.is_over and not is_cancelled:
                 raise
             cancel_alarm()
             return all_unknown(request, EXPLORER, out_of_time(request.deadline), partial_results)
 
-        if request.deadline.remaining == 0:
+        if request.deadline.is_over:
             cancel_alarm()
         return result
 
@@ -166,27 +166,27 @@ class Portfolio:
         from conclave.base.worker import wait_for_message
 
         self._step()
-        while not self._race.explorer.is_running and self._deadline.remaining != 0:
+        while not self._race.explorer.is_running and not self._deadline.is_over:
             wait_for_message(entrant.worker for entrant in self._race.entrants if entrant.worker is not None)
             try:
                 check_deadlines()
             except GaveUp:  # the explorer notices that itself, and says how far it came
                 return
             self._step()
-            self._request.deadline.run_scheduler()
+            self._request.deadline.attend()
             self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
 
     def _go_on_without_explorer(self, result: Run, state: SearchState) -> Run:
         self._race.end_search(state)
         self._race.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
         self._answers.add_counterexamples(result.violated.values())
-        if result.interrupted or self._deadline.remaining == 0:
+        if result.interrupted or self._deadline.is_over:
             return result
         try:
             self._answers.share_counterexamples(self._race)
             self._await_turn()
         except KeyboardInterrupt:
-            return replace(result, interrupted=self._request.deadline.remaining != 0)
+            return replace(result, interrupted=self._request.deadline.is_ctrl_c())
         return result
 
     # The other engines.

@@ -68,7 +68,7 @@ class UnboundedFirst:
 
     def _try_copy(self) -> None:
         request = self._request
-        if self._is_tried or request.deadline.remaining == 0:
+        if self._is_tried or request.deadline.is_over:
             return
         self._is_tried = True
         from conclave.checking.beyond.unbounded_copy import unbounded_copy

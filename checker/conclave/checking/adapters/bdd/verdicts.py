@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, Interrupted, deadline_scope, interruptible
+from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
@@ -133,7 +133,7 @@ class BddCheck:
         except GaveUp as problem:
             stopped = problem
 
-        is_interrupted = isinstance(stopped, Interrupted) and request.deadline.remaining != 0
+        is_interrupted = stopped is not None and request.deadline.is_ctrl_c(stopped)
         self._mark_open_as_unknown(prover, stopped)
 
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])

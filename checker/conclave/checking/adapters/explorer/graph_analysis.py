@@ -84,7 +84,7 @@ class _GraphAnalysis:
                 raise
             self._stopped = _stop_reason(self._exploration)
         except (KeyboardInterrupt, Unfinished) as end:
-            self._interrupted = not self._exploration.is_out_of_time
+            self._interrupted = self._exploration.request.deadline.is_ctrl_c()
             self._known_so_far = str(end)
             self._stopped = _stop_reason(self._exploration)
 

@@ -59,7 +59,7 @@ class SimulateEngine(Engine):
             with interruptible(request.deadline):
                 simulation.simulate(runs)
         except (GaveUp, KeyboardInterrupt):
-            interrupted = request.deadline.remaining != 0  # the time limit is the normal end of a simulation
+            interrupted = request.deadline.is_ctrl_c()  # the time limit is the normal end of a simulation
 
         return Run(
             system.model,

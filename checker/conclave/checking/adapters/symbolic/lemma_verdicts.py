@@ -129,7 +129,7 @@ def check_lemma_certificate(
     with session():
         subject = ProofSystem(model, (), [prop.name])
         check = verify(text, subject, _claim(subject, prop, formulas), limits)
-        if check.accepted or not model.counting or limits.remaining == 0 or limits.is_interrupted:
+        if check.accepted or not model.counting or limits.is_over or limits.is_interrupted:
             return check
 
         narrow = ProofSystem(model, (), [prop.name], is_narrow=True)

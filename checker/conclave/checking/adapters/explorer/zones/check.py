@@ -174,9 +174,8 @@ class _ZoneCheck:
         except FullLink as error:  # the caller asks again with longer links
             stop = self._fail(error.trace)
         except (GaveUp, KeyboardInterrupt) as problem:
-            cause = problem.cause if isinstance(problem, GaveUp) else Cause.INTERRUPT
-            if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
-                cause = Cause.TIME
+            cause = request.deadline.cause_of(problem)
+            if request.deadline.is_over:
                 cancel_alarm()
             ending = "out of time" if cause is Cause.TIME else "interrupted"
             stop = stop_with_remedy(cause, f"{ending} after {self._count}{self._most_varied()}", SMALLER)
@@ -314,7 +313,7 @@ class _ZoneCheck:
             counts = fields.stored, fields.transitions, self._search.depth, 0, self._space.memory, request.memory
             violated = tuple(name for name, verdict in self._verdicts.items() if verdict.outcome is Outcome.VIOLATED)
             request.on_progress(Progress(request.title, *counts, rate, seconds, violated=violated, unit="zone"))
-        request.deadline.run_scheduler()
+        request.deadline.attend()
 
     # The verdicts of a complete search.
 
