@@ -99,7 +99,7 @@ def test_no_proof_if_messages_go_round_in_no_time() -> None:
 
 def test_the_audit_notices_zones_that_miss_late_messages(monkeypatch) -> None:
     def hasty(clocks, link, links, usual=Clocks._link_slot):
-        return replace(usual(clocks, link, links), longest=clocks._terms.int(6))
+        return replace(usual(clocks, link, links), invariant=clocks._terms.int(6))
 
     monkeypatch.setattr(Clocks, "_link_slot", hasty)
     with pytest.raises(AuditError, match="ticks can pass"):

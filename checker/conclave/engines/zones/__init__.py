@@ -1,14 +1,30 @@
-"""Searches a model with durations by *zones*, whose number does not depend on how large the durations are.
+"""Searches a model with durations as a timed automaton, by zones, so that long durations cost no more than short ones.
 
-A *location* is a state without its times. A zone is a location with bounds on its clocks and on their differences, in
-whole ticks. So zones have exactly the runs of the ticks, which remain the reference. Start with ``search.py``.
+A *location* is a state without its times. A *zone* is a location with a difference bound matrix (DBM) over its clocks.
+The search is forward reachability with a passed and a waiting list, and subsumption (*covering*) by LU simulation.
+Start with ``kernels_matrix.py``, which has the notation, and then read ``search.py``.
 
-* The automaton: ``clocks.py`` says which clocks a location has, and ``automaton.py`` when each step may happen.
+The automaton differs from the textbook's in these ways:
+
+* Time is discrete. No bound is strict: x < c is x <= c - 1. The search of single ticks remains the reference.
+* Locations and edges are made on demand. The constants of guards and invariants are expressions over the location.
+* Each location has its own clocks: one for each running timer, message and stall. They are grouped in *slots*. In place
+  of a set of resets, an edge gives each clock of its target an *origin*: a clock of its source, or 0.
+* Each of these clocks has an invariant x <= U, its *deadline*. So the invariant is also the U bound, and these clocks
+  need no extrapolation. No guard compares two clocks.
+* If the model lets time pass a deadline, the clock *ripens*: a silent edge replaces it by a mark in the location.
+* *Free* clocks have no invariant, and are capped at their L bound. They measure the *outage* (the time without a
+  leader), and the time since a random timer expired, which tells whether the next expiry is a *tie*.
+* Zones are merged if their convex hull adds no behaviour. So a counterexample is computed backward from its end.
+
+The files:
+
+* The automaton: ``clocks.py`` says which clocks a location has, and ``automaton.py`` gives each step its guard.
   ``symmetry.py`` proves which nodes are interchangeable, and ``space.py`` makes machine code of it all.
-* The search: ``kernels_search.py`` stores a zone unless another one covers it. ``kernels_locations.py`` finds the
-  successors of a location, and ``kernels_matrix.py`` computes with bounds.
+* The search: ``kernels_search.py`` has the passed and waiting lists, ``kernels_locations.py`` makes locations and
+  edges, and ``kernels_matrix.py`` has the operations on DBMs. ``kernels_backward.py`` searches backward.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Liveness: ``graph.py`` has a path for each run, but also cycles that no run follows. ``loops.py`` tells them apart.
-* Runs: ``schedule.py`` gives times to a path, and ``concrete.py`` has the model's own Python take it. ``audit.py``
+* Runs: ``schedule.py`` gives delays to a path, and ``concrete.py`` has the model's own Python take it. ``audit.py``
   goes the other way, and finds random runs of the Python in the zones.
 """

@@ -21,7 +21,7 @@ from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.kernels_locations import Edge, FoldedEdge
 from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.schedule import Event, valuation_after
-from conclave.engines.zones.search import ZoneSearch, deadlines_of, first_valuation, initial_locations, matrix_of
+from conclave.engines.zones.search import ZoneSearch, first_valuation, initial_locations, invariant_of, point_dbm
 from conclave.engines.zones.space import Undecided
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.model import Model
@@ -63,7 +63,7 @@ def audit_zones(search: ZoneSearch, walks: Iterable[list[Visit]]) -> None:
     space = search.space
     for state, valuation in chain.from_iterable(walks):
         location = space.kernels.location_of(space.fields, state)
-        if not space.kernels.find_cover(search.fields, location, matrix_of(valuation)):
+        if not space.kernels.find_cover(search.fields, location, point_dbm(valuation)):
             values = space.system.decode(space.native.layout.unpack(state))
             raise AuditError(f"the model's Python reaches {values} with the clocks {valuation}, but its zones do not")
 
@@ -86,6 +86,7 @@ class _Walk:
         self.visits: list[Visit] = []
 
     def advance(self) -> None:
+        """Take one random step or delay in both the model and the automaton, and compare them."""
         run = self._run
         rules = self._rules
         steps = self._shuffled_steps()
@@ -109,16 +110,18 @@ class _Walk:
         return steps
 
     def _wait(self, ticks: int) -> None:
+        """Let some ticks pass, which the invariant must allow."""
         self._ripen()
         self._valuation[1:] += ticks
-        is_in_time = (self._valuation <= deadlines_of(self._space, int(self._location))).all()
+        is_in_time = (self._valuation <= invariant_of(self._space, int(self._location))).all()
         self._require(bool(is_in_time) and not self._location.is_urgent, f"{ticks} ticks can pass")
         self._run.follow([Event(ticks, None)])
 
     def _ripen(self) -> None:
+        """Take the ripening edges of the clocks that are at their deadlines."""
         slots = self._space.automaton.clocks.slots
-        first = self._space.array(self._location.first, len(slots), np.uint8)
-        is_over = self._valuation == deadlines_of(self._space, int(self._location))
+        first = self._space.array(self._location.first_clock, len(slots), np.uint8)
+        is_over = self._valuation == invariant_of(self._space, int(self._location))
         for successor, label in enumerate(self._labels()):
             move = self._space.automaton.moves[label]
             has_clock = move.kind is Kind.RIPENING and move.bounds
@@ -128,6 +131,7 @@ class _Walk:
                 return
 
     def _take(self, rule: Rule, step: Step) -> None:
+        """Take the edge for a step of the model, which must be enabled."""
         if timing_of(self._model).stalled_by(rule) is not None:
             self._ripen()  # the last stall may end in this instant
         arguments = self._space.system.instance_arguments(step)
@@ -142,12 +146,13 @@ class _Walk:
         return [*map(int, self._space.array(self._location.labels, self._location.fanout, np.int32))]
 
     def _follow(self, successor: int, label: int) -> bool:
+        """Take an edge if its guard holds and it matches the run. Return whether it was taken."""
         space = self._space
-        if not space.kernels.apply_guard(space.fields, self._location, label, matrix_of(self._valuation)):
+        if not space.kernels.apply_guard(space.fields, self._location, label, point_dbm(self._valuation)):
             return False
         address = space.kernels.edge_of(space.fields, self._location, successor, self._search.fields.is_symmetric)
         edge = space.record(Edge, address)
-        if not self._is_meant(edge):
+        if not self._matches_run(edge):
             return False
         self._run.follow([Event(0, edge)])
         self._is_renamed |= edge.renaming != 0
@@ -155,8 +160,8 @@ class _Walk:
         self._location = space.record(Location, edge.target)
         return True
 
-    def _is_meant(self, edge: Edge) -> bool:
-        """Choose among the edges with one label."""
+    def _matches_run(self, edge: Edge) -> bool:
+        """Return whether an edge is the one, among those with its label, that the model's run takes."""
         if self._labels().count(edge.label) > 1:
             raise Undecided("which width a gap has is left to ``engines/audit/gaps.py``")
         return True
@@ -169,6 +174,7 @@ class _Walk:
         return bool(stored == real)
 
     def _compare(self) -> None:
+        """Record the visit, and check the location and some compiled predicates against the model's state."""
         space = self._space
         system = space.system
         run = self._run
@@ -214,7 +220,7 @@ class _FoldedWalk(_Walk):
         stalls = run.interpreter.steps(run.state, [rule for rule in self._model.rules if timing.stalled_by(rule)])
         return [*stalls, *sorted(steps, key=lambda step: self._rules[step.rule].network is not None)]
 
-    def _is_meant(self, edge: Edge) -> bool:
+    def _matches_run(self, edge: Edge) -> bool:
         queue = self._space.automaton.moves[edge.label].block.queue
         if queue is None:
             return True
@@ -227,14 +233,20 @@ class _FoldedWalk(_Walk):
         return folded.repeats == 0
 
     def _agrees(self, number: int, stored: Any, real: Any) -> bool:
-        """A folded link has the last copies of the real one, in their order."""
+        """Return whether a cell of the location stands for the cell of the model's state.
+
+        A folded link has the last copies of the real one, in their order.
+        """
         if any(link.queue == number for link in self._space.automaton.clocks.links):
             return [*dict.fromkeys(reversed(stored))] == [*dict.fromkeys(reversed(real))]
         return super()._agrees(number, stored, real)
 
 
 def _is_of_rule(move: Move, rule: Rule) -> bool:
-    """Zones have no moves of their own for a timer that expires at once."""
+    """Return whether a move is a step of a rule.
+
+    Zones have no moves of their own for a timer that expires at once.
+    """
     usual: dict[Expiry | None, Expiry] = {Expiry.AT_ONCE: Expiry.ON_TIME, Expiry.TOGETHER_AT_ONCE: Expiry.TOGETHER}
     expiry = usual.get(rule.expiry, rule.expiry)
     return move.kind is Kind.STEP and (move.rule.method, move.rule.expiry) == (rule.method, expiry)

@@ -22,16 +22,22 @@ from conclave.semantics.transitions.system import Instance, LabelBlock, Transiti
 
 
 class Kind(Enum):
+    """What a move stands for."""
+
     STEP = 0
+    """A step of the model."""
     RIPENING = 1
+    """A mark in the location replaces a clock, so that time can pass its deadline."""
     IDLING = 2
     """No clock has a deadline, so time may pass forever."""
     CUT_OFF = 3
+    """A bound of the model forbids the step."""
     ERROR = 4
+    """The step is a model error."""
 
 
 class Bound(NamedTuple):
-    """A limit on the oldest clock of a slot, if it has any."""
+    """A clock constraint: x >= ticks, or x <= ticks, for the oldest clock x of a slot. An empty slot satisfies it."""
 
     slot: Slot
     ticks: Expr
@@ -39,6 +45,8 @@ class Bound(NamedTuple):
 
 
 class Move(NamedTuple):
+    """A template of edges: ``instance`` has the discrete guard and update, and ``bounds`` is the clock guard."""
+
     kind: Kind
     rule: Rule
     block: LabelBlock
@@ -55,7 +63,9 @@ class Move(NamedTuple):
 
 
 class Automaton:
-    """``control`` is the compiled control copy. ``system`` has an instance for each move, whose index is its label.
+    """The clocks and the moves of a model, as expressions over its locations.
+
+    ``control`` is the compiled control copy. ``system`` has an instance for each move, whose index is its label.
 
     is_folded: a stall has no clock, and may last for any time; see ``folding.py``.
     """
@@ -85,6 +95,7 @@ class Automaton:
         )
 
     def _steps(self) -> Iterator[Move]:
+        """Yield the moves for the steps of the model, except for its ticks."""
         terms = self._terms
         for step in self.control.instances:
             rule = self.control.rules[step.rule]
@@ -97,7 +108,8 @@ class Automaton:
             elif self.timing.released_by(rule) is not None:
                 (stall,) = (slot for cell, slot in self.clocks.stalls.items() if cell in step.own_updates)
                 self._ended_by_step.add(stall)
-                yield move._replace(bounds=(Bound(stall, terms.sub(stall.longest, terms.int(1)), is_upper=True),))
+                before_deadline = Bound(stall, terms.sub(stall.invariant, terms.int(1)), is_upper=True)
+                yield move._replace(bounds=(before_deadline,))
             elif move.bounds:
                 yield self._ending(Kind.ERROR, block, step.error)
                 guard = terms.and_(step.guard, terms.not_(step.error))
@@ -109,34 +121,42 @@ class Automaton:
         return (self._ending(Kind.CUT_OFF, step.block, step.condition) for step in self.control.cut_off)
 
     def _ending(self, kind: Kind, block: LabelBlock, condition: Expr) -> Move:
-        """Its successor is never stored. The mark tells the proof of symmetry whose timer it waits for."""
+        """Return a move without a target, for a step that fails or is cut off under a condition.
+
+        Its successor is never stored. The mark tells the proof of symmetry whose timer it waits for.
+        """
         bounds = tuple(self._bounds_of_expiry(self.control.rules[block.rule], block))
         marks = {bound.slot.cell: self._terms.int(0) for bound in bounds[:1] if bound.slot.cell is not None}
         return self._move(kind, block, condition, marks, *bounds)
 
     def _move(self, kind: Kind, block: LabelBlock, guard: Expr, updates: dict[int, Expr], *bounds: Bound) -> Move:
+        """Return a move with a new instance, which cannot fail."""
         terms = self._terms
         instance = Instance(block.rule, 0, block.arguments, guard, terms.int(0), (), terms.false, updates)
         return Move(kind, self.control.rules[block.rule], block, instance, bounds)
 
     def _bounds_of_expiry(self, rule: Rule, block: LabelBlock) -> Iterator[Bound]:
+        """Yield the clock guard of a timeout: first the bound on its own timer, then those that rule out a tie."""
         terms = self._terms
         timer = self.timing.timer_of(rule, block.arguments)
         if timer is None or timer not in self.clocks.timers:
             return
         slot = self.clocks.timers[timer]
         if rule.expiry is Expiry.EARLY:
-            yield Bound(slot, terms.sub(slot.shortest, terms.int(1)), is_upper=True)
+            yield Bound(slot, terms.sub(slot.l_bound, terms.int(1)), is_upper=True)
             return
 
-        yield Bound(slot, slot.shortest)
+        yield Bound(slot, slot.l_bound)
         is_random = self.clocks.timer_states[timer].is_random
         if rule.expiry is Expiry.ON_TIME and is_random is not terms.false:
             for tie in dict.fromkeys(tie for rival, tie in self.clocks.ties.items() if timer.ties_with(rival)):
-                yield Bound(tie, terms.ite(is_random, tie.shortest, terms.int(0)))
+                yield Bound(tie, terms.ite(is_random, tie.l_bound, terms.int(0)))
 
     def _stall(self, move: Move) -> Move:
-        """A link stalls when its head is due, and only if time can then pass, given the slow links that are left."""
+        """Return a move that stalls a link, with its guard added.
+
+        A link stalls when its head is due, and only if time can then pass, given the slow links that are left.
+        """
         terms = self._terms
         clocks = self.clocks
         link = next((link for link in clocks.links if link.stall in move.instance.own_updates), None)
@@ -147,7 +167,7 @@ class Automaton:
 
         due = defaultdict[Hashable, list[Expr]](list)
         for other, slot in clocks.links.items():
-            due[other.ends].append(slot.binds if other is link else slot.is_due)
+            due[other.ends].append(slot.stops_time if other is link else slot.is_due)
         needed = reduce(terms.add, (terms.number(terms.or_(*conditions)) for conditions in due.values()))
         guard = terms.and_(
             move.instance.guard,
@@ -159,9 +179,9 @@ class Automaton:
         # With stalls to spare, the condition is no conjunction. Leaving it out adds stalls in which no time passes.
         is_last = terms.eq(clocks.stalls_left, terms.int(1))
         if len(due) < len(clocks.links):
-            is_last = terms.and_(is_last, own.binds)
+            is_last = terms.and_(is_last, own.stops_time)
         bounds = (
-            Bound(own, terms.ite(is_ripe, terms.int(0), own.longest)),
+            Bound(own, terms.ite(is_ripe, terms.int(0), own.invariant)),
             *(self._not_due(timer) for timer in clocks.timers.values()),
             *(self._not_due(slot, is_last) for other, slot in clocks.links.items() if other.ends != link.ends),
         )
@@ -169,12 +189,16 @@ class Automaton:
         return self._move(Kind.STEP, move.block, guard, {**move.instance.own_updates, **marks}, *bounds)
 
     def _not_due(self, slot: Slot, *conditions: Expr) -> Bound:
+        """Return the constraint x < U for a slot. It applies only if the slot stops time and the conditions hold."""
         terms = self._terms
-        latest = terms.sub(slot.longest, terms.int(1))
-        return Bound(slot, terms.ite(terms.and_(*conditions, slot.binds), latest, terms.int(UNBOUNDED)), True)
+        latest = terms.sub(slot.invariant, terms.int(1))
+        applies = terms.and_(*conditions, slot.stops_time)
+        return Bound(slot, terms.ite(applies, latest, terms.int(UNBOUNDED)), is_upper=True)
 
     def _passing_time(self) -> Iterator[Move]:
-        """A clock may ripen before its deadline, if no guard asks for more. That only makes it due sooner.
+        """Yield the silent moves that let time pass: ripening and idling.
+
+        A clock may ripen before its deadline, if no guard asks for more. That only makes it due sooner.
 
         A run needs a ripening only in order to let time pass. So a message on a stalled link waits for that, or k young
         ones would give k + 1 copies of all that happens meanwhile.
@@ -183,13 +207,17 @@ class Automaton:
         tick = LabelBlock(0, 1, next(k for k, rule in enumerate(self.control.rules) if is_tick(rule)), ())
         slots = self.clocks.with_deadlines
         for slot in slots:
-            may_ripen = terms.and_(terms.truth(slot.count), terms.not_(slot.binds))
-            bounds = [Bound(slot, slot.longest if slot in self._ended_by_step else slot.shortest)]
+            may_ripen = terms.and_(terms.truth(slot.count), terms.not_(slot.stops_time))
+            bounds = [Bound(slot, slot.invariant if slot in self._ended_by_step else slot.l_bound)]
             if slot in self.clocks.links.values():
                 bounds += (self._not_due(other) for other in slots if other is not slot)
             yield self._move(Kind.RIPENING, tick, may_ripen, {**slot.ripened}, *bounds)
-        for cell, stall in self.clocks.stalls.items() if self.is_folded else ():
+
+        clockless_stalls = self.clocks.stalls if self.is_folded else {}
+        for cell, stall in clockless_stalls.items():
             # While a message is overdue, its receipt ends the stall.
-            may_end = terms.and_(terms.truth(self.clocks.cells[cell]), terms.not_(stall.binds))
+            may_end = terms.and_(terms.truth(self.clocks.cells[cell]), terms.not_(stall.stops_time))
             yield self._move(Kind.RIPENING, tick, may_end, {**stall.ripened})
-        yield self._move(Kind.IDLING, tick, terms.and_(*(terms.not_(terms.truth(slot.count)) for slot in slots)), {})
+
+        has_no_deadline = terms.and_(*(terms.not_(terms.truth(slot.count)) for slot in slots))
+        yield self._move(Kind.IDLING, tick, has_no_deadline, {})

@@ -3,7 +3,7 @@
 Each running timer, message and stall has a clock, which never exceeds its deadline. If time need not wait for it, as
 for a message on a stalled link, it *ripens*: a mark in the location replaces the clock. A backlog thus costs no clocks.
 
-A clock without a deadline stops at the highest value that matters. Those of outages and ties are of this kind.
+A *free* clock has no deadline, and stops at its L bound. The clocks of outages and ties are free.
 """
 
 from collections.abc import Hashable, Iterator, Mapping
@@ -24,33 +24,39 @@ from conclave.semantics.transitions.system import TimerState, TransitionSystem
 
 @dataclass(frozen=True, eq=False)
 class Slot:
-    """The place of some clocks, the oldest first. Only a link has more than one.
+    """The clocks of one timer, link, stall, tie or outage, the oldest first. Only a link has more than one.
 
     cell: the mark by which a symmetry finds the slot; None if it belongs to no node.
-    kept: right after a step, how many of the clocks go on. These are the youngest.
-    shortest: no guard asks for a higher value.
-    binds: whether time waits at the deadline ``longest``.
-    is_due: whether time waits, whatever the clocks say.
+    count: how many clocks it has in a location.
+    kept: right after a step, how many of the clocks are not reset. These are the youngest.
+    l_bound: L, the highest c of a guard x >= c.
+    invariant: U, the c of the invariant x <= c, also called the deadline; ``UNBOUNDED`` for a free clock.
+    stops_time: whether the invariant forces a step of the model. If not, the clock can ripen.
+    is_due: whether the slot makes the location urgent.
     ripened: the marks that replace the oldest clock.
     """
 
     cell: int | None
     count: Expr
     kept: Expr
-    shortest: Expr
-    longest: Expr
-    binds: Expr
+    l_bound: Expr
+    invariant: Expr
+    stops_time: Expr
     is_due: Expr
     ripened: Mapping[int, Expr] = field(default_factory=dict)
 
     @property
     def description(self) -> tuple[Expr, ...]:
-        return self.count, self.shortest, self.longest, self.binds
+        """The values that the kernel ``add_clocks`` reads, in its order."""
+        return self.count, self.l_bound, self.invariant, self.stops_time
 
 
 @dataclass(frozen=True)
 class LinkCells:
-    """``old`` counts the messages that the last step has not sent, and ``ripe`` those of them without a clock."""
+    """The numbers of the cells that hold a link.
+
+    ``old`` counts the messages that the last step has not sent, and ``ripe`` those of them without a clock.
+    """
 
     ends: Hashable
     queue: int
@@ -60,7 +66,10 @@ class LinkCells:
 
 
 class Clocks:
-    """``slots`` begins with that of an outage. ``settled`` clears the marks of the last step."""
+    """The slots of a model.
+
+    ``slots`` begins with that of an outage. ``settled`` clears the marks of the last step.
+    """
 
     def __init__(self, system: TransitionSystem, has_stall_clock: bool = True) -> None:
         assert system.deadlines is not None
@@ -89,42 +98,48 @@ class Clocks:
         is_owed = terms.false
         if has_leaders(system.model):
             is_owed = system.compile_predicate("a leader is owed", is_owed_a_leader).value
-        outage = self._without_deadline(None, is_owed, terms.true, 0)
+        outage = self._free_slot(None, is_owed, terms.true, 0)
         self.with_deadlines = [*self.timers.values(), *self.stalls.values(), *self.links.values()]
         self.slots = [outage, *dict.fromkeys(self.ties.values()), *self.with_deadlines]
 
     def _has_mark(self, cell: int, mark: int) -> Expr:
         return self._terms.eq(self.cells[cell], self._terms.int(mark))
 
-    def _without_deadline(self, cell: int | None, exists: Expr, is_kept: Expr, highest: int) -> Slot:
+    def _free_slot(self, cell: int | None, exists: Expr, is_kept: Expr, l_bound: int) -> Slot:
+        """Return the slot of a clock without an invariant."""
         terms = self._terms
-        return Slot(cell, exists, is_kept, terms.int(highest), terms.int(UNBOUNDED), terms.false, terms.false)
+        return Slot(cell, exists, is_kept, terms.int(l_bound), terms.int(UNBOUNDED), terms.false, terms.false)
 
     def _timer_slot(self, timer: RuleTimer, state: TimerState) -> Slot:
+        """Return the slot of a timer, whose shortest and longest durations are L and U. Add its mark to ``settled``."""
         terms = self._terms
         is_ripe = self._has_mark(state.cell, RIPE)
         self.settled[state.cell] = terms.ite(is_ripe, terms.int(RIPE), terms.int(KEPT))
         runs = state.runs if timer.timeout.has_deadline else terms.false
-        binds = terms.not_(state.is_suspended)
+        stops_time = terms.not_(state.is_suspended)
         return Slot(
             cell=state.cell,
             count=terms.and_(runs, terms.not_(is_ripe)),
             kept=self._has_mark(state.cell, KEPT),
-            shortest=state.shortest,
-            longest=state.longest,
-            binds=binds,
-            is_due=terms.and_(runs, binds, terms.or_(is_ripe, terms.not_(terms.truth(state.longest)))),
+            l_bound=state.shortest,
+            invariant=state.longest,
+            stops_time=stops_time,
+            is_due=terms.and_(runs, stops_time, terms.or_(is_ripe, terms.not_(terms.truth(state.longest)))),
             ripened={state.cell: terms.int(RIPE)},
         )
 
     def _tie_slots(self) -> dict[RuleTimer, Slot]:
-        """Each random timer has the time since it has expired. All share one if none can follow itself so soon."""
+        """Return the slot of a free clock for each timer that can tie.
+
+        Each random timer has the time since it has expired. All share one if none can follow itself so soon.
+        """
         terms = self._terms
         places = self._system.places
         marks = {}
         for timer, state in self.timer_states.items():
             if timer.timeout.can_tie:
-                cell = places[timer.timeout.recent][1][places[timer.timeout.waited][1].index(state.cell)]
+                index = places[timer.timeout.waited][1].index(state.cell)
+                cell = places[timer.timeout.recent][1][index]
                 if cell not in self._system.constants:
                     marks[timer] = cell
         self.settled |= dict.fromkeys(marks.values(), terms.int(0))
@@ -133,8 +148,8 @@ class Clocks:
         are_kept = {timer: self._has_mark(cell, 0) for timer, cell in marks.items()}
         are_rivals = all(one is other or one.ties_with(other) for one in marks for other in marks)
         if are_rivals and all(self.timer_states[timer].shortest.low >= apart for timer in marks):
-            return dict.fromkeys(marks, self._without_deadline(None, terms.true, terms.and_(*are_kept.values()), apart))
-        return {timer: self._without_deadline(marks[timer], terms.true, are_kept[timer], apart) for timer in marks}
+            return dict.fromkeys(marks, self._free_slot(None, terms.true, terms.and_(*are_kept.values()), apart))
+        return {timer: self._free_slot(marks[timer], terms.true, are_kept[timer], apart) for timer in marks}
 
     def _link_cells(self) -> Iterator[LinkCells]:
         model = self._system.model
@@ -144,11 +159,15 @@ class Clocks:
                 yield LinkCells(ends_of(model, network, divmod(place, model.networks[network].node.size)), *cells)
 
     def _while_links_can_stall(self, ticks: int) -> Expr:
-        """Only the next stall waits for a message or a stall to grow old. After the last, the younger can do more."""
+        """Return an L bound that is ``ticks`` while a stall is left, and then 0.
+
+        Only the next stall waits for a message or a stall to grow old. After the last, the younger can do more.
+        """
         terms = self._terms
         return terms.ite(terms.truth(self.stalls_left), terms.int(ticks), terms.int(0))
 
     def _link_slot(self, link: LinkCells, links: list[LinkCells]) -> Slot:
+        """Return the slot for the ages of a link's messages, with the latency as U. Add its marks to ``settled``."""
         terms = self._terms
         latency = self._timing.latency
         counted = [link.old] if latency else [link.old, link.ripe]
@@ -156,19 +175,20 @@ class Clocks:
         ripe = self.cells[link.ripe]
         count = terms.sub(self.cells[link.old], ripe) if latency else terms.int(0)
         is_flowing = terms.and_(*(self._has_mark(other.stall, 0) for other in links if other.ends == link.ends))
-        binds = terms.and_(self._receivable.get(link.queue, terms.false), is_flowing)
+        stops_time = terms.and_(self._receivable.get(link.queue, terms.false), is_flowing)
         return Slot(
             cell=link.old,
             count=count,
             kept=count,
-            shortest=terms.ite(is_flowing, self._while_links_can_stall(latency), terms.int(latency)),
-            longest=terms.int(latency),
-            binds=binds,
-            is_due=terms.and_(binds, terms.truth(ripe)),
+            l_bound=terms.ite(is_flowing, self._while_links_can_stall(latency), terms.int(latency)),
+            invariant=terms.int(latency),
+            stops_time=stops_time,
+            is_due=terms.and_(stops_time, terms.truth(ripe)),
             ripened={link.ripe: terms.add(ripe, terms.int(1))},
         )
 
     def _stall_slot(self, link: LinkCells) -> Slot:
+        """Return the slot for how long a link has been stalled. Add its mark to ``settled``."""
         terms = self._terms
         is_stalled = terms.truth(self.cells[link.stall])
         self.settled[link.stall] = terms.ite(is_stalled, terms.int(KEPT), terms.int(0))
@@ -178,9 +198,9 @@ class Clocks:
             cell=link.stall,
             count=is_stalled if self._has_stall_clock else terms.false,
             kept=self._has_mark(link.stall, KEPT),
-            shortest=self._while_links_can_stall(self._timing.longest_stall),
-            longest=terms.int(self._timing.longest_stall),
-            binds=is_overdue if is_only_stall else terms.false,
+            l_bound=self._while_links_can_stall(self._timing.longest_stall),
+            invariant=terms.int(self._timing.longest_stall),
+            stops_time=is_overdue if is_only_stall else terms.false,
             is_due=terms.false,
             ripened={link.stall: terms.int(0)},
         )

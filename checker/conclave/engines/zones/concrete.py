@@ -44,7 +44,10 @@ class Translation:
 
 
 class ConcreteRun:
-    """``model`` is the user's. An obsolete message, which no location has, is received as soon as it is at the head."""
+    """A run of the interpreter that follows edges of the automaton.
+
+    ``model`` is the user's. An obsolete message, which no location has, is received as soon as it is at the head.
+    """
 
     def __init__(self, space: ZoneSpace, model: Model, start: int) -> None:
         self.interpreter = Interpreter(model)
@@ -71,13 +74,16 @@ class ConcreteRun:
 
     @property
     def cells(self) -> CellState:
+        """The last state, as cells of the control copy."""
         system = self._space.system
         return system.encode(self._to_control(system.gaps.saturated(self.state) if system.gaps else self.state))
 
     def trace(self, *last: Step) -> Trace:
+        """Replay the run, followed by the steps ``last``, and return its trace."""
         return replay(self._model, self._initial, [*self._steps, *last], self._loop_start)
 
     def follow(self, events: Iterable[Event]) -> None:
+        """Extend the run by the delay and the step of each event."""
         for delay, edge in events:
             check_deadlines()
             self._wait(delay)
@@ -89,6 +95,8 @@ class ConcreteRun:
                     self._receive_obsolete()
 
     def repeat(self, loop: Iterable[Event]) -> None:
+        """Follow a loop until the state of the model repeats, which makes the run a lasso."""
+
         def follow_loop() -> None:
             self._loop_start = len(self._steps)
             self.follow(loop)
@@ -106,7 +114,10 @@ class ConcreteRun:
         self._loop_start = starts[self.state]
 
     def _wait(self, ticks: int) -> None:
-        """The model has no step for the time in which nothing waits."""
+        """Let some ticks pass, and join consecutive waits into one step.
+
+        The model has no step for the time in which nothing waits.
+        """
         while ticks and self.moment.waiting_clocks:
             passed = min(ticks, self.moment.next_deadline or ticks)
             ticks -= passed
@@ -117,6 +128,7 @@ class ConcreteRun:
             self._receive_obsolete()
 
     def _step_of(self, move: Move) -> Step | None:
+        """Return the step of the model that a move stands for in the last state."""
         arguments = move.block.arguments
         if move.block.queue is not None:
             return step_in(self._model, self.state, self._space.system, move.block)
@@ -127,7 +139,7 @@ class ConcreteRun:
         return Step(move.rule.method + ("" if expiry is Expiry.EARLY else expiry.value), arguments)
 
     def _take(self, steps: Iterable[Step | None]) -> None:
-        """Take the first one that is enabled."""
+        """Take the first of the steps that is enabled."""
         outcome = next(filter(None, (self.interpreter.perform(self.state, step) for step in steps if step)), None)
         if outcome is None and self._space.system.gaps and self._space.system.gaps.has_choice:
             raise NoConcreteRun("a step of the path is disabled with the real numbers")
@@ -144,6 +156,7 @@ class ConcreteRun:
             self._take(self._step_of(move) for move in self._space.automaton.moves if move.block.queue == queue)
 
     def _obsolete_heads(self) -> Iterator[int]:
+        """Yield the cells of the links that are not stalled and have an obsolete message at the head."""
         system = self._space.system
         cells = self.cells
         for link in system.ignored:
@@ -153,7 +166,10 @@ class ConcreteRun:
 
 
 def run_of(space: ZoneSpace, model: Model, schedule: Schedule) -> ConcreteRun:
-    """Raise ``FullLink`` if the obsolete messages do not fit."""
+    """Return the run of the model that follows a schedule.
+
+    Raise ``FullLink`` if the obsolete messages do not fit.
+    """
     if space.automaton.is_folded:
         raise Undecided("a path over folded links need not be a run")
     run = ConcreteRun(space, model, schedule.start)

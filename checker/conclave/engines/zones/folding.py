@@ -30,7 +30,7 @@ CAPACITY = 32
 
 
 def can_fold(automaton: Automaton) -> bool:
-    """Whether all that the model does with a link is to send, to receive whichever message comes, and to empty it.
+    """Return whether the model only sends on its links, receives whichever message comes, and empties them.
 
     If a guard read the message, a further copy could block the real link, but not the folded one.
     """
@@ -47,7 +47,7 @@ def can_fold(automaton: Automaton) -> bool:
 
     queues = {link.queue for link in automaton.clocks.links}
     guards = [
-        *(slot.binds for slot in automaton.clocks.slots),
+        *(slot.stops_time for slot in automaton.clocks.slots),
         *(move.instance.guard for move in automaton.moves if move.kind is not Kind.ERROR),
     ]
     items = (term for term in subterms(guards) if term.op is Op.ITEM)
@@ -76,22 +76,23 @@ class FoldedLinks:
         receivers = [numbers.get(move.block.queue, -1) for move in automaton.moves]
         self.fields = Folding.new(
             step=native.step,
-            kinds=self._kept(np.zeros(len(automaton.moves), np.int32)),
+            kinds=self._keep_alive(np.zeros(len(automaton.moves), np.int32)),
             words=native.words,
-            links=self._kept(np.array(links)),
+            links=self._keep_alive(np.array(links)),
             count=len(links),
             stalls_left=self._packed(places[native.system.places[SLOW_LINKS_LEFT][1][0]].fields),
-            link_of=self._kept(np.array(receivers)),
-            repeated=self._kept(np.zeros(self.successors, np.uint64)),
-            is_folded=self._kept(np.zeros(len(clocks.slots) * MAX_CLOCKS, np.uint8)),
-            state=self._kept(np.zeros(native.words, np.uint64)),
-            messages=self._kept(np.zeros(CAPACITY + 1, np.uint64)),
+            link_of=self._keep_alive(np.array(receivers)),
+            repeated=self._keep_alive(np.zeros(self.successors, np.uint64)),
+            is_folded=self._keep_alive(np.zeros(len(clocks.slots) * MAX_CLOCKS, np.uint8)),
+            state=self._keep_alive(np.zeros(native.words, np.uint64)),
+            messages=self._keep_alive(np.zeros(CAPACITY + 1, np.uint64)),
         )
 
     def _packed(self, fields: Sequence[BitField]) -> NDArray[Any]:
+        """Return bit fields as an array of ``PackedField``."""
         structs = (PackedField.new(word=field.word, shift=field.shift, mask=field.mask) for field in fields)
-        return self._kept(np.array([struct.memory for struct in structs]))
+        return self._keep_alive(np.array([struct.memory for struct in structs]))
 
-    def _kept(self, array: NDArray[Any]) -> NDArray[Any]:
+    def _keep_alive(self, array: NDArray[Any]) -> NDArray[Any]:
         self._arrays.append(array)
         return array

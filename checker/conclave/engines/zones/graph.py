@@ -23,7 +23,10 @@ from conclave.semantics.transitions.expr import Expr
 
 
 class ZoneGraph:
-    """``zones`` and ``locations`` have an address for each vertex; ``sources`` and ``edges`` belong to transitions."""
+    """The zone graph with subsumption: a vertex for each passed zone.
+
+    ``zones`` and ``locations`` have an address for each vertex; ``sources`` and ``edges`` belong to transitions.
+    """
 
     def __init__(self, search: ZoneSearch) -> None:
         space = self.space = search.space
@@ -56,15 +59,17 @@ class ZoneGraph:
         return np.flatnonzero(np.isin(self.locations, initial_locations(self.space)))
 
     def enabling(self, labels: BoolArray) -> BoolArray:
+        """Return the mask of the vertices that have a transition with one of the labels."""
         return self.graph.origins(self.graph.labeled(labels))
 
     def values(self, conditions: Sequence[Expr]) -> list[BoolArray]:
+        """Return for each condition the mask of the vertices whose locations satisfy it."""
         missing = [condition for condition in dict.fromkeys(conditions) if condition not in self._values]
         self._values.update(zip(missing, self.space.evaluate(missing, self.locations), strict=True))
         return [self._values[condition] for condition in conditions]
 
     def region(self, vertices: BoolArray) -> Int64Array:
-        """Return the numbers of their locations. In a search that is not plain, these are representatives."""
+        """Return the numbers of the vertices' locations. In a search that is not plain, these are representatives."""
         return self.space.column(Location.number, self.locations[vertices])
 
     def components(self, vertices: BoolArray, labels: BoolArray, among: BoolArray | None = None) -> "Components":
@@ -120,11 +125,12 @@ class Components:
     def vertices(self) -> BoolArray:
         return np.isin(self._component, self._of_inner)
 
-    def with_transition(self, is_meant: BoolArray) -> "Components":
-        """``is_meant`` has an entry for each inner transition."""
-        return Components(self.zones, self._component, self.inner[np.isin(self._of_inner, self._of_inner[is_meant])])
+    def with_transition(self, is_selected: BoolArray) -> "Components":
+        """Keep the components that have a selected transition. The mask has an entry for each inner transition."""
+        return Components(self.zones, self._component, self.inner[np.isin(self._of_inner, self._of_inner[is_selected])])
 
     def with_vertex(self, vertices: BoolArray) -> "Components":
+        """Keep the components that have one of the vertices."""
         return self.with_transition(vertices[self.zones.sources[self.inner]])
 
     def repeats_without_folding(self) -> BoolArray:
@@ -136,7 +142,7 @@ class Components:
         return np.asarray(space.column(FoldedEdge.repeats, edges) & ~folds[self._of_inner] != 0)
 
     def without_lasting(self, bits: NDArray[Any]) -> "Components":
-        """Keep those in which no bit is set on all inner transitions."""
+        """Keep the components in which no bit is set on all inner transitions."""
         lasting = np.full(self._component.size, -1, np.int64)
         np.bitwise_and.at(lasting, self._of_inner, bits)
         return self.with_transition(lasting[self._of_inner] == 0)

@@ -13,13 +13,18 @@ from conclave.semantics.native.kernels.kernel_machine import call_step, udiv
 
 
 class PackedField(Struct):
+    """The position of a bit field in a packed state."""
+
     word: int
     shift: int
     mask: Word
 
 
 class PackedLink(Struct):
-    """``old`` and ``ripe`` are those of ``LinkCells``, and the rest is as in ``QueueShape``."""
+    """The position of a link in a packed state.
+
+    ``old`` and ``ripe`` are those of ``LinkCells``, and the rest is as in ``QueueShape``.
+    """
 
     slot: int
     old: PackedField
@@ -32,6 +37,8 @@ class PackedLink(Struct):
 
 
 class Folding(Struct):
+    """The links of an automaton, and the scratch space to fold them. ``FoldedLinks`` fills it in."""
+
     step: int
     kinds: int
     words: int
@@ -58,13 +65,16 @@ def write_field(field: PackedField, state: Words, value: Word) -> None:
 
 @inline
 def bit_of_message(link: int, message: Word) -> Word:
-    """Two messages may share a bit, which only keeps a cycle that no run follows."""
+    """Hash a message on a link to one bit of a word.
+
+    Two messages may share a bit, which only keeps a cycle that no run follows.
+    """
     return Word(1) << ((message + Word(64 * link)) * Word(0x9E3779B97F4A7C15) >> 58)
 
 
 @kernel
 def read_messages(link: PackedLink, state: Words, messages: Words) -> int:
-    """Return their number."""
+    """Unpack the messages of a link into ``messages``, and return their number."""
     count = int(read_field(link.old, state))
     per_word = udiv(64, link.bits)
     for k in range(count):
@@ -76,6 +86,7 @@ def read_messages(link: PackedLink, state: Words, messages: Words) -> int:
 
 @kernel
 def write_messages(link: PackedLink, state: Words, messages: Words, count: int) -> None:
+    """Replace the contents of a link by the first ``count`` messages."""
     write_field(link.old, state, Word(count))
     write_field(link.parts[0], state, Word(count))
     per_word = udiv(64, link.bits)
@@ -90,7 +101,7 @@ def write_messages(link: PackedLink, state: Words, messages: Words, count: int) 
 
 @inline
 def last_copy(messages: Words, count: int, message: Word) -> int:
-    """Return its place among the first ``count`` messages, or -1."""
+    """Return the last index of a message among the first ``count`` messages, or -1."""
     place = count - 1
     while place >= 0 and messages[place] != message:
         place -= 1
@@ -132,7 +143,10 @@ def add_further_copies(folding: Folding, state: Words, successors: int, labels: 
 
 @kernel
 def count_dropped(folding: Folding, source: Words, successor: Words) -> None:
-    """Call this before the marks of the step are cleared. A step takes messages away only at the head."""
+    """Store in each link how many messages a step has removed from it.
+
+    Call this before the marks of the step are cleared. A step takes messages away only at the head.
+    """
     for number in range(folding.count):
         link = folding.links[number]
         link.dropped = int(read_field(link.old, source) - read_field(link.old, successor))

@@ -15,7 +15,7 @@ from conclave.engines.zones.kernels_folding import (
     count_dropped,
     fold_links,
 )
-from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location, close_matrix, constrain
+from conclave.engines.zones.kernels_matrix import MAX_CLOCKS, UNBOUNDED, Location, canonicalize_dbm, constrain
 from conclave.semantics.native.kernels.fields import Struct
 from conclave.semantics.native.kernels.kernel_language import Bytes, Ints, Longs, Word, Words, export, inline, kernel
 from conclave.semantics.native.kernels.kernel_machine import call_check, call_step, folded_multiply, load
@@ -30,6 +30,8 @@ FAILED = 3
 
 
 class Space(Struct):
+    """The compiled automaton, with the locations found so far. ``ZoneSpace`` fills it in."""
+
     # Addresses of functions; see ``space.py``.
     step: int
     check: int
@@ -60,7 +62,7 @@ class Space(Struct):
     buckets: Longs
     locations: Longs
     count: int
-    obstacle: int
+    obstacle: int  # why the search cannot go on, or 0
 
     described: int  # the location to which ``description`` belongs
     description: Longs
@@ -76,17 +78,21 @@ class Space(Struct):
 
 
 class Edge(Struct):
+    """An edge of the automaton. Its label selects the guard, and ``origins`` is its update of the clocks."""
+
     source: Location
     target: Location
     label: int
-    origins: Bytes
+    origins: Bytes  # by clock of the target: the clock of the source whose value it takes; 0 resets it
     orbit: int  # the number of the target's representative
-    renaming: int
+    renaming: int  # which turns the successor into the target
     kept: Word  # the first slots with deadlines whose oldest clock goes on
     releases: int  # whether time stops waiting for a clock that goes on
 
 
 class FoldedEdge(Edge):
+    """An edge of an automaton with folded links."""
+
     folds: Word  # the bits of the messages that lose a copy
     repeats: Word  # the bit of the further copy that it receives, if any
     message: Word  # that copy
@@ -94,7 +100,10 @@ class FoldedEdge(Edge):
 
 @inline
 def allocate(space: Space, size: int) -> int:
-    """The block has a margin beyond its limit, so the caller may finish the zone in hand."""
+    """Return the address of ``size`` zeroed bytes, and report ``FULL`` if they pass the limit.
+
+    The block has a margin beyond its limit, so the caller may finish the zone in hand.
+    """
     address = space.free
     space.free += size + 7 & ~7
     if space.free > space.limit:
@@ -103,12 +112,14 @@ def allocate(space: Space, size: int) -> int:
 
 
 @inline
-def scratch_matrix(space: Space, number: int) -> Ints:
+def scratch_dbm(space: Space, number: int) -> Ints:
+    """Return one of three temporary DBMs. The forward search uses 0 for guards, 1 for successors, 2 for renamings."""
     return Ints(space.matrices + 4 * MAX_CLOCKS * MAX_CLOCKS * number)
 
 
 @kernel
 def description_of(space: Space, location: Location) -> Longs:
+    """Return the values of ``space._description`` in a location. A call for another location overwrites them."""
     if space.described != int(location):
         call_check(space.describe, location.state, int(space.description))
         space.described = int(location)
@@ -128,6 +139,7 @@ def image_by(space: Space, renaming: int) -> int:
 
 @inline
 def compare_keys(space: Space, one: int, other: int) -> int:
+    """Compare the keys of the nodes under two renamings lexicographically, and return -1, 0 or 1."""
     for node in range(space.nodes):
         key = space.keys[space.old_nodes[one * space.nodes + node]]
         other_key = space.keys[space.old_nodes[other * space.nodes + node]]
@@ -160,6 +172,7 @@ def least_renaming(space: Space) -> int:
 
 @export
 def location_of(space: Space, state: int) -> int:
+    """Return the address of the location of a packed state, and create the location if it is new."""
     key = Word(0)
     for k in range(space.words):
         key = folded_multiply(key ^ load(state + 8 * k), Word(0x9E3779B97F4A7C15))
@@ -187,6 +200,7 @@ def location_of(space: Space, state: int) -> int:
 
 @kernel
 def add_clocks(space: Space, location: Location) -> None:
+    """Number the clocks of a new location, and store their L bounds, its invariant and its urgency."""
     description = description_of(space, location)
     location.is_urgent = description[PER_SLOT * space.slots]
     first = Bytes(allocate(space, space.slots + 1))
@@ -197,23 +211,24 @@ def add_clocks(space: Space, location: Location) -> None:
     if size == MAX_CLOCKS:
         space.obstacle = TOO_MANY_CLOCKS
 
-    location.first = first
+    location.first_clock = first
     location.clocks = size
-    location.shortest = Ints(allocate(space, 4 * size))
-    location.longest = Ints(allocate(space, 4 * size))
-    location.binds = Bytes(allocate(space, size))
+    location.l_bound = Ints(allocate(space, 4 * size))
+    location.invariant = Ints(allocate(space, 4 * size))
+    location.stops_time = Bytes(allocate(space, size))
     for slot in range(space.slots):
         for clock in range(first[slot], first[slot + 1]):
-            location.shortest[clock] = description[PER_SLOT * slot + 1]
-            location.longest[clock] = description[PER_SLOT * slot + 2]
-            location.binds[clock] = description[PER_SLOT * slot + 3]
+            location.l_bound[clock] = description[PER_SLOT * slot + 1]
+            location.invariant[clock] = description[PER_SLOT * slot + 2]
+            location.stops_time[clock] = description[PER_SLOT * slot + 3]
 
 
 @kernel
 def add_stabilizer(space: Space, location: Location) -> None:
+    """Store how the renamings that leave a new location unchanged permute its clocks."""
     copy_words(location.state, space.images, space.words)
     least_renaming(space)
-    first = location.first
+    first = location.first_clock
     location.renamed = space.free
     for k in range(1, space.renamings):
         if compare_keys(space, k, 0) == 0 and compare(image_by(space, k), location.state, space.words) == 0:
@@ -227,6 +242,7 @@ def add_stabilizer(space: Space, location: Location) -> None:
 
 @kernel
 def write_successors(space: Space, location: Location) -> int:
+    """Write the discrete successors to ``space.successors``. Return their number; negative after a model error."""
     space.expanded = int(location)
     count = call_step(space.step, location.state, space.successors, int(space.labels), 0, space.kinds)
     space.first_further = count
@@ -237,7 +253,7 @@ def write_successors(space: Space, location: Location) -> int:
 
 @export
 def find_labels(space: Space, location: Location) -> int:
-    """Return 0 if a step that waits for no timer is a model error."""
+    """Store the labels of a location's edges, once. Return 0 if a step without a clock guard is a model error."""
     if location.fanout < 0:
         location.fanout = write_successors(space, location)
         if location.fanout < 0:
@@ -251,27 +267,33 @@ def find_labels(space: Space, location: Location) -> int:
 
 
 @export
-def apply_guard(space: Space, location: Location, label: int, matrix: Ints) -> int:
-    """Keep the valuations in which a move may happen, and return whether there are any."""
+def apply_guard(space: Space, location: Location, label: int, dbm: Ints) -> int:
+    """Intersect a DBM with the clock guard of a move, and return whether any valuation remains.
+
+    Formula: [D'] = {v in [D] : v satisfies each ``Bound`` of the move}. An urgent location disables ripening and
+    idling.
+    Requires: D is canonical, and has the clocks of the location.
+    Ensures: D' is canonical. If the result is 0, D' has no meaning.
+    """
     if space.needs_time[label] != 0 and location.is_urgent != 0:
         return 0
     for k in range(space.first_bound[label], space.first_bound[label + 1]):
         slot = space.bounds[3 * k]
-        clock = location.first[slot]
-        if clock < location.first[slot + 1]:
+        clock = location.first_clock[slot]
+        if clock < location.first_clock[slot + 1]:
             ticks = description_of(space, location)[space.bounds[3 * k + 1]]
             if space.bounds[3 * k + 2] != 0:
-                is_left = constrain(matrix, location.clocks, clock, 0, ticks)
+                is_satisfiable = constrain(dbm, location.clocks, clock, 0, ticks)
             else:
-                is_left = constrain(matrix, location.clocks, 0, clock, -ticks)
-            if not is_left:
+                is_satisfiable = constrain(dbm, location.clocks, 0, clock, -ticks)
+            if not is_satisfiable:
                 return 0
     return 1
 
 
 @kernel
 def folded_edge(space: Space, source: Location, successor: int) -> int:
-    """Settle and fold the successor in ``images``."""
+    """Settle and fold the successor in ``images``, and return a new ``FoldedEdge`` that records the folding."""
     folding = space.folding
     edge = FoldedEdge(allocate(space, FoldedEdge.bytes))
     count_dropped(folding, Words(source.state), Words(space.images))
@@ -285,6 +307,7 @@ def folded_edge(space: Space, source: Location, successor: int) -> int:
 
 @export
 def edge_of(space: Space, source: Location, successor: int, is_symmetric: int) -> int:
+    """Return the edge to the successor with this index, and create it on first use. Requires ``find_labels``."""
     place = 2 * successor + is_symmetric
     if source.edges[place] == 0:
         if space.expanded != int(source):
@@ -311,51 +334,62 @@ def edge_of(space: Space, source: Location, successor: int, is_symmetric: int) -
 
 @kernel
 def add_origins(space: Space, edge: Edge) -> None:
+    """Compute the clock update of a new edge from ``space.kept``. A clock that gets no origin is reset."""
     source = edge.source
     target = edge.target
     edge.origins = Bytes(allocate(space, target.clocks))
     for slot in range(space.slots):
         old_slot = space.old_slots[edge.renaming * space.slots + slot]
-        oldest = source.first[old_slot]
-        end = source.first[old_slot + 1]
-        first = target.first[slot]
+        oldest = source.first_clock[old_slot]
+        end = source.first_clock[old_slot + 1]
+        first = target.first_clock[slot]
         kept = space.kept[old_slot]
-        if oldest == end or kept == 0 or first == target.first[slot + 1]:
+        if oldest == end or kept == 0 or first == target.first_clock[slot + 1]:
             continue
+
         clock = first
         for k in range(kept):
             is_folded = int(space.folding) != 0 and space.folding.is_folded[slot * MAX_CLOCKS + k] != 0
-            if not is_folded and clock < target.first[slot + 1]:
+            if not is_folded and clock < target.first_clock[slot + 1]:
                 edge.origins[clock] = max(end - kept + k, oldest)  # a duplicate is as old as the head
                 clock += 1
         # The messages before a lost or doubled one keep their places.
         for k in range(min(kept, end - oldest) - space.behind[edge.label]):
             edge.origins[first + k] = oldest + k
-        edge.releases |= source.binds[oldest] & ~target.binds[first]
+
+        edge.releases |= source.stops_time[oldest] & ~target.stops_time[first]
         goes_on = kept == end - oldest and edge.origins[first] == oldest
-        if goes_on and slot == old_slot and slot < 64 and target.longest[first] != UNBOUNDED:
+        if goes_on and slot == old_slot and slot < 64 and target.invariant[first] != UNBOUNDED:
             edge.kept |= Word(1) << Word(slot)
 
 
 @export
 def evaluate_locations(holds: int, states: Longs, count: int, values: Words) -> int:
+    """Write the result of the compiled function ``holds`` for each state to ``values``."""
     for k in range(count):
         values[k] = call_check(holds, states[k], 0)
     return count
 
 
 @export
-def step_back(space: Space, edge: Edge, later: Ints, matrix: Ints, begins_outage: int) -> int:
-    """Keep the valuations from which an edge and a delay lead into ``later``, and return whether there are any."""
+def step_back(space: Space, edge: Edge, later: Ints, dbm: Ints, begins_outage: int) -> int:
+    """Intersect a DBM with the predecessors of ``later`` by an edge and a delay. Return whether any remain.
+
+    Formula: [D'] = {v in [D] : v satisfies the guard, and v[origins] + d is in [later] for some d >= 0}. If the target
+    is urgent, d = 0. If ``begins_outage`` is 1, the edge also resets the clock of the outage.
+    Requires: D has the clocks of the source; ``later`` is canonical, and within the invariant of the target.
+    Ensures: D' is canonical. If the result is 0, D' has no meaning.
+    """
     target = edge.target
     size = target.clocks
-    outage = begins_outage * (target.first[1] - 1)
+    outage = begins_outage * (target.first_clock[1] - 1)  # the clock that is reset besides, or 0
+
     # A delay changes no difference, so it can meet the lower bounds if the other bounds hold.
     for i in range(1 - target.is_urgent, size):
         row = edge.origins[i] * int(i != outage) * edge.source.clocks
         for j in range(size):
             place = row + edge.origins[j] * int(j != outage)
-            matrix[place] = min(matrix[place], later[i * size + j])
-    if not close_matrix(matrix, edge.source.clocks):
+            dbm[place] = min(dbm[place], later[i * size + j])
+    if not canonicalize_dbm(dbm, edge.source.clocks):
         return 0
-    return apply_guard(space, edge.source, edge.label, matrix)
+    return apply_guard(space, edge.source, edge.label, dbm)

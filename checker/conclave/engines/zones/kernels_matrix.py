@@ -1,7 +1,17 @@
-"""Difference bound matrices over whole ticks. Entry (i, j) is the most by which clock i exceeds clock j.
+"""Operations on difference bound matrices (DBMs) over whole ticks.
 
-Clock 0 is always 0. Each matrix is closed: no bound follows from others that is tighter than its entry. A clock without
-a deadline has no lower bounds, since a lower value allows no further step.
+A DBM D of ``size`` clocks is an array of 32-bit integers, row by row, in which ``UNBOUNDED`` is infinity. It stands for
+
+    [D] = {v : v[0] = 0, and v[i] - v[j] <= D[i,j] for all i, j}, where v is a valuation in integers.
+
+D is *canonical* if D[i,i] = 0 and D[i,j] <= D[i,k] + D[k,j] for all i, j, k. Then [D] is not empty, and each entry is
+tight. In the formulas, D is the argument ``dbm``, and D' is its value afterwards. L and U are the ``l_bound`` and the
+``invariant`` of the location, with L[0] = U[0] = 0. Clock i is *free* if U[i] is infinite.
+
+D is *normal* if it is canonical, satisfies 0 <= v[i] <= U[i] for each clock that is not free, and has its free clocks
+extrapolated as by ``apply_delay``. The forward search stores only normal DBMs.
+
+A kernel cannot raise, so none checks its preconditions. The loops handle ``LANES`` entries at a time.
 """
 
 from __future__ import annotations
@@ -23,93 +33,127 @@ MAX_CLOCKS = 128
 
 
 class Location(Struct):
-    """A state without its times."""
+    """A state without its times, with its clocks, its invariant and its outgoing edges."""
 
     clocks: int  # their number, with clock 0
-    shortest: Ints  # by clock: the highest lower bound of any guard
-    longest: Ints  # by clock: its deadline
-    first: Bytes  # by slot: its first clock
-    binds: Bytes  # by clock
+    l_bound: Ints  # by clock: L, the highest c of a guard x >= c
+    invariant: Ints  # by clock: U, the c of its invariant x <= c; UNBOUNDED for a free clock
+    first_clock: Bytes  # by slot, with one more entry for the end of the last slot
+    stops_time: Bytes  # by clock: whether it cannot ripen, so that its invariant forces a step of the model
     is_urgent: int  # whether no time can pass
     number: int
-    state: int
+    state: int  # the address of the packed state
     violated: Word  # the predicates that are false
     collision: int  # the next location of its hash bucket
     symmetries: int  # the number of renamings that leave it unchanged, without the identity
     renamed: int  # for each of these, the origin of each clock
     fanout: int  # -1 until it is expanded
-    labels: Ints
+    labels: Ints  # by successor
     edges: Longs  # by successor, without and with symmetry; 0 until a zone takes it
     enabled: Word  # the fairness groups of its steps
 
 
 @inline
-def entries(matrix: Ints, first: int, count: int) -> Lanes:
-    return load_lanes(int(matrix) + 4 * first, count)
+def entries(dbm: Ints, first: int, count: int) -> Lanes:
+    """Load at most ``count`` entries from the index ``first`` on. The other lanes are 0."""
+    return load_lanes(int(dbm) + 4 * first, count)
 
 
 @inline
-def copy_matrix(source: Ints, target: Ints, size: int) -> None:
+def copy_dbm(source: Ints, target: Ints, size: int) -> None:
+    """Set target[i,j] = source[i,j] for all i, j. Requires that the two do not overlap."""
     for k in range(0, size * size, LANES):
         store_lanes(int(target) + 4 * k, size * size - k, entries(source, k, size * size - k))
 
 
 @inline
-def is_within(matrix: Ints, other: Ints, size: int) -> bool:
+def is_included(dbm: Ints, other: Ints, size: int) -> bool:
+    """Return whether [D] is a subset of [other].
+
+    Formula: D[i,j] <= other[i,j] for all i, j.
+    Requires: D is canonical, and both have the same clocks.
+    """
     for k in range(0, size * size, LANES):
-        if higher_lanes(entries(matrix, k, size * size - k), entries(other, k, size * size - k)) != 0:
+        if higher_lanes(entries(dbm, k, size * size - k), entries(other, k, size * size - k)) != 0:
             return False
     return True
 
 
 @kernel
-def tighten(matrix: Ints, size: int, i: int, j: int, bound: int) -> None:
+def tighten(dbm: Ints, size: int, i: int, j: int, bound: int) -> None:
+    """Propagate the constraint v[i] - v[j] <= bound to all entries.
+
+    Formula: D'[r,c] = min(D[r,c], D[r,i] + bound + D[j,c]).
+    Requires: D[j,i] + bound >= 0, so that column i and row j do not change while they are read.
+    Ensures: D' is canonical if D is.
+    """
     for column in range(0, size, LANES):
-        rest = entries(matrix, j * size + column, size - column)
+        rest = entries(dbm, j * size + column, size - column)
         for row in range(size):
-            through = matrix[row * size + i] + bound
-            if matrix[row * size + i] != UNBOUNDED and through < UNBOUNDED:
+            through = dbm[row * size + i] + bound
+            if dbm[row * size + i] != UNBOUNDED and through < UNBOUNDED:
                 first = row * size + column
-                known = entries(matrix, first, size - column)
+                known = entries(dbm, first, size - column)
                 implied = add_lanes(rest, equal_lanes(through))
                 # A store would stall the loads that follow it, and most rows stay as they are.
                 if higher_lanes(known, implied) & (1 << min(size - column, LANES)) - 1 != 0:
-                    store_lanes(int(matrix) + 4 * first, size - column, min_lanes(known, implied))
+                    store_lanes(int(dbm) + 4 * first, size - column, min_lanes(known, implied))
 
 
 @inline
-def constrain(matrix: Ints, size: int, i: int, j: int, bound: int) -> bool:
-    """Let clock i exceed clock j by at most ``bound``. Return False if nothing is left."""
-    if bound >= matrix[i * size + j]:
+def constrain(dbm: Ints, size: int, i: int, j: int, bound: int) -> bool:
+    """Intersect a DBM with one constraint, and return whether any valuation remains.
+
+    Formula: [D'] = {v in [D] : v[i] - v[j] <= bound}, which is empty exactly if D[j,i] + bound < 0.
+    Requires: D is canonical.
+    Ensures: D' is canonical. If the result is False, D is unchanged.
+    """
+    if bound >= dbm[i * size + j]:
         return True
-    if matrix[j * size + i] + bound < 0:
+    if dbm[j * size + i] + bound < 0:
         return False
-    tighten(matrix, size, i, j, bound)
+    tighten(dbm, size, i, j, bound)
     return True
 
 
 @kernel
-def close_matrix(matrix: Ints, size: int) -> bool:
-    """Tighten each entry as far as the others imply. Return False if they contradict each other."""
+def canonicalize_dbm(dbm: Ints, size: int) -> bool:
+    """Make a DBM canonical by the Floyd-Warshall algorithm, and return whether it has any valuation.
+
+    Formula: D'[i,j] is the length of the shortest path from i to j, so [D'] = [D].
+    Requires: D[i,i] <= 0 for all i.
+    Ensures: D' is canonical. If the result is False, D' has no meaning.
+    """
     for k in range(size):
-        if matrix[k * size + k] < 0:
+        if dbm[k * size + k] < 0:
             return False
-        tighten(matrix, size, k, k, 0)
+        tighten(dbm, size, k, k, 0)
     return True
 
 
 @kernel
-def intersect(matrix: Ints, other: Ints, size: int) -> bool:
+def intersect(dbm: Ints, other: Ints, size: int) -> bool:
+    """Intersect a DBM with another, and return whether any valuation remains.
+
+    Formula: [D'] = {v in [D] : v in [other]}.
+    Requires: D is canonical, and both have the same clocks.
+    Ensures: D' is canonical. If the result is False, D' has no meaning.
+    """
     for i in range(size):
         for j in range(size):
-            if not constrain(matrix, size, i, j, other[i * size + j]):
+            if not constrain(dbm, size, i, j, other[i * size + j]):
                 return False
     return True
 
 
 @kernel
-def gather_clocks(source: Ints, source_size: int, origins: Bytes, target: Ints, size: int) -> None:
-    """Give each clock the value of its origin. One that begins has the origin 0."""
+def assign_clocks(source: Ints, source_size: int, origins: Bytes, target: Ints, size: int) -> None:
+    """Give each clock the value of its origin. This resets (origin 0), copies, permutes and drops clocks at once.
+
+    Formula: target[i,j] = source[origins[i],origins[j]], so [target] = {v[origins] : v in [source]}.
+    Requires: ``source`` is canonical and does not overlap ``target``; origins[0] = 0; origins[i] < source_size.
+    Ensures: ``target`` is canonical.
+    """
     for i in range(size):
         row = origins[i] * source_size
         for j in range(size):
@@ -117,42 +161,60 @@ def gather_clocks(source: Ints, source_size: int, origins: Bytes, target: Ints, 
 
 
 @kernel
-def let_time_pass(matrix: Ints, location: Location) -> None:
+def apply_delay(dbm: Ints, location: Location) -> None:
+    """Let time pass within the invariant, unless the location is urgent, and extrapolate the free clocks.
+
+    Formula of the delay: {v + d : v in [D], d >= 0, v + d <= U}, so D'[i,0] = min of D[i,j] + U[j] over j > 0.
+    Formula of the extrapolation: a free clock i takes every value up to min(v[i], L[i]), even a negative one.
+    Requires: D is canonical, and 0 <= v <= U holds in it, except that free clocks may be extrapolated already.
+    Ensures: D' is normal.
+
+    Guards bound a free clock only from below, so its lower values enable no further step.
+    """
     size = location.clocks
-    longest = location.longest
+    invariant = location.invariant
     for i in range(1, size):
         if location.is_urgent == 0:
             latest = UNBOUNDED
             for j in range(1, size):
-                if longest[j] != UNBOUNDED:
-                    latest = min(latest, matrix[i * size + j] + longest[j])
-            matrix[i * size] = latest
-        if longest[i] == UNBOUNDED:
+                if invariant[j] != UNBOUNDED:
+                    latest = min(latest, dbm[i * size + j] + invariant[j])
+            dbm[i * size] = latest
+        if invariant[i] == UNBOUNDED:
             for j in range(size):
-                if longest[j] != UNBOUNDED:
-                    matrix[i * size + j] = min(matrix[i * size + j], location.shortest[i] + matrix[j])
-                matrix[j * size + i] = UNBOUNDED
-            matrix[i * size + i] = 0
+                if invariant[j] != UNBOUNDED:
+                    dbm[i * size + j] = min(dbm[i * size + j], location.l_bound[i] + dbm[j])
+                dbm[j * size + i] = UNBOUNDED
+            dbm[i * size + i] = 0
 
 
 @inline
-def relevant_bounds(matrix: Ints, location: Location, i: int, j: int) -> Lanes:
-    """Return row i from column j on, without what lies beyond the ``shortest`` of clock i."""
+def relevant_bounds(dbm: Ints, location: Location, i: int, j: int) -> Lanes:
+    """Return the entries of row i, from column j on, that LU simulation compares.
+
+    Formula: R[i,j] = min(D[i,j], L[i] + D[0,j]), which is the maximum of min(v[i], L[i]) - v[j] over [D].
+    Requires: D is canonical.
+    """
     size = location.clocks
-    enough = add_lanes(entries(matrix, j, size - j), equal_lanes(location.shortest[i]))
-    return min_lanes(entries(matrix, i * size + j, size - j), enough)
+    cap = add_lanes(entries(dbm, j, size - j), equal_lanes(location.l_bound[i]))
+    return min_lanes(entries(dbm, i * size + j, size - j), cap)
 
 
 @inline
-def is_simulated(small: Ints, large: Ints, location: Location) -> bool:
-    """Return whether ``large`` has, for each valuation of ``small``, one that allows the same steps at the same times.
+def is_lu_simulated(small: Ints, large: Ints, location: Location) -> bool:
+    """Return whether ``large`` subsumes ``small``: each valuation v of ``small`` is simulated by some w of ``large``.
 
-    A clock that has reached its ``shortest`` may be younger in it. This is the LU simulation of Behrmann et al., with
-    the test of Herbreteau, Srivathsan and Walukiewicz.
+    Here w simulates v if min(v[i], L[i]) <= w[i] <= v[i] for all i. It then allows the same steps at the same times.
+
+    Formula: min(small[i,j], L[i] + small[0,j]) <= large[i,j] for all i, j. If L[i] = 0, row 0 implies row i.
+    Requires: ``small`` is canonical and within the invariant; ``large`` is normal; no guard compares two clocks.
+
+    This is the LU simulation of Behrmann et al., with the test of Herbreteau, Srivathsan and Walukiewicz. U does not
+    appear, since no clock exceeds it.
     """
     size = location.clocks
     for i in range(size):
-        if i == 0 or location.shortest[i] > 0:
+        if i == 0 or location.l_bound[i] > 0:
             for j in range(0, size, LANES):
                 if higher_lanes(relevant_bounds(small, location, i, j), entries(large, i * size + j, size - j)) != 0:
                     return False
@@ -160,58 +222,82 @@ def is_simulated(small: Ints, large: Ints, location: Location) -> bool:
 
 
 @inline
-def summary_of(matrix: Ints, location: Location) -> Lanes:
-    """Add up the relevant bounds of each column. No sum of a zone exceeds that of a zone that simulates it."""
+def summary_of(dbm: Ints, location: Location) -> Lanes:
+    """Return a vector with which one comparison rules out most subsumptions.
+
+    Formula: lane k is the saturated sum of the ``relevant_bounds`` R[i,j] with j % LANES = k, and i = 0 or L[i] > 0.
+    Requires: D is canonical.
+    Ensures: if a DBM subsumes D, no lane of its summary is lower.
+    """
     sums = equal_lanes(0)
     for i in range(location.clocks):
-        if i == 0 or location.shortest[i] > 0:
+        if i == 0 or location.l_bound[i] > 0:
             for j in range(0, location.clocks, LANES):
-                sums = add_lanes(relevant_bounds(matrix, location, i, j), sums)
+                sums = add_lanes(relevant_bounds(dbm, location, i, j), sums)
     return sums
 
 
 @inline
-def hull_row(matrix: Ints, other: Ints, size: int, i: int, j: int) -> Lanes:
-    return max_lanes(entries(matrix, i * size + j, size - j), entries(other, i * size + j, size - j))
+def hull_row(dbm: Ints, other: Ints, size: int, i: int, j: int) -> Lanes:
+    """Return row i, from column j on, of the convex hull H: the least DBM that includes both.
+
+    Formula: H[i,j] = max(D[i,j], other[i,j]).
+    Requires: both are canonical. Then H is canonical, too.
+    """
+    return max_lanes(entries(dbm, i * size + j, size - j), entries(other, i * size + j, size - j))
 
 
 @inline
-def row_beyond(matrix: Ints, other: Ints, size: int, i: int, j: int, row: int, column: int) -> Lanes:
-    """Return a row of that part of the convex hull which exceeds the bound (i, j) of ``matrix``."""
-    whole = hull_row(matrix, other, size, row, column)
-    to_j = max(matrix[row * size + j], other[row * size + j])
-    through = to_j - matrix[i * size + j] - 1
+def row_beyond(dbm: Ints, other: Ints, size: int, i: int, j: int, row: int, column: int) -> Lanes:
+    """Return a row, from a column on, of the part P of the convex hull H that violates the entry (i, j) of D.
+
+    Formula: [P] = {v in [H] : v[i] - v[j] > D[i,j]}, so P[r,c] = min(H[r,c], H[r,j] - D[i,j] - 1 + H[i,c]).
+    Requires: both are canonical, and other[i,j] > D[i,j], so that P is not empty.
+    """
+    whole = hull_row(dbm, other, size, row, column)
+    to_j = max(dbm[row * size + j], other[row * size + j])
+    through = to_j - dbm[i * size + j] - 1
     if to_j == UNBOUNDED or through >= UNBOUNDED:
         return whole
-    return min_lanes(whole, add_lanes(hull_row(matrix, other, size, i, column), equal_lanes(through)))
+    return min_lanes(whole, add_lanes(hull_row(dbm, other, size, i, column), equal_lanes(through)))
 
 
 @inline
-def simulates_beyond(matrix: Ints, other: Ints, location: Location, i: int, j: int) -> bool:
-    """Like ``is_simulated`` for such a part and ``other``. Most fail in their first rows, so it is never stored."""
+def simulates_beyond(dbm: Ints, other: Ints, location: Location, i: int, j: int) -> bool:
+    """Return whether ``other`` subsumes the part P of ``row_beyond``.
+
+    Formula: that of ``is_lu_simulated``. Most tests fail in their first rows, so P is never stored.
+    Requires: both are normal, and other[i,j] > D[i,j].
+    """
     size = location.clocks
     for column in range(0, size, LANES):
-        first_row = row_beyond(matrix, other, size, i, j, 0, column)
+        first_row = row_beyond(dbm, other, size, i, j, 0, column)
         for row in range(size):
-            enough = add_lanes(first_row, equal_lanes(location.shortest[row]))
-            relevant = min_lanes(row_beyond(matrix, other, size, i, j, row, column), enough)
+            cap = add_lanes(first_row, equal_lanes(location.l_bound[row]))
+            relevant = min_lanes(row_beyond(dbm, other, size, i, j, row, column), cap)
             if higher_lanes(relevant, entries(other, row * size + column, size - column)) != 0:
                 return False
     return True
 
 
 @kernel
-def absorb_zone(matrix: Ints, other: Ints, location: Location) -> bool:
-    """Widen ``matrix`` to the convex hull of both, if ``other`` simulates all that this adds."""
+def merge_zones(dbm: Ints, other: Ints, location: Location) -> bool:
+    """Widen a DBM to its convex hull H with another, if that adds no behaviour. Return whether it did.
+
+    Formula: D' = H if ``other`` simulates each valuation of [H] outside [D], and no gap lies between the two DBMs. A
+    gap is a pair i, j with D[i,j] + other[j,i] < -1.
+    Requires: both are normal.
+    Ensures: D' is normal. If the result is False, D is unchanged.
+    """
     size = location.clocks
     for i in range(size):
         for j in range(size):
-            bound = matrix[i * size + j]
+            bound = dbm[i * size + j]
             has_gap = bound + other[j * size + i] < -1
-            if other[i * size + j] > bound and (has_gap or not simulates_beyond(matrix, other, location, i, j)):
+            if other[i * size + j] > bound and (has_gap or not simulates_beyond(dbm, other, location, i, j)):
                 return False
 
     for k in range(0, size * size, LANES):
         count = size * size - k
-        store_lanes(int(matrix) + 4 * k, count, max_lanes(entries(matrix, k, count), entries(other, k, count)))
+        store_lanes(int(dbm) + 4 * k, count, max_lanes(entries(dbm, k, count), entries(other, k, count)))
     return True

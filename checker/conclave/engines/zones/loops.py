@@ -51,7 +51,10 @@ class LoopQuery:
         return found
 
     def find(self, zones: ZoneGraph, vertices: BoolArray) -> Schedule | None:
-        """Raise ``Undecided`` if a loop is neither found nor ruled out."""
+        """Return a non-Zeno lasso of this query whose loop stays among the vertices, or None if there is none.
+
+        Raise ``Undecided`` if a loop is neither found nor ruled out.
+        """
         suspects = self.suspects(zones, vertices)
         region = zones.region(suspects.vertices)
         is_symmetric = zones.search.fields.is_symmetric
@@ -84,17 +87,21 @@ class LoopQuery:
         return bool(_loops_among_ties(untied, around, ties))
 
     def _scheduled(self, suspects: Components) -> Schedule | None:
-        return next(
-            filter(None, (schedule_loop(suspects.zones.search, cycle) for cycle in self._cycles(suspects))), None
-        )
+        """Return a lasso for the first of some cycles in the components that a run can repeat, or None."""
+        for cycle in self._cycles(suspects):
+            if schedule := schedule_loop(suspects.zones.search, cycle):
+                return schedule
+        return None
 
     def _searched_again(self, roots: Components, region: Int64Array, is_exact: bool) -> ZoneGraph:
+        """Return the graph of a search from the components without symmetry; if exact, also without subsumption."""
         zones = roots.zones
         search = ZoneSearch(zones.space, self.labels, region, is_plain=True, is_exact=is_exact)
         search.from_zones(zones.search, zones.zones[roots.vertices])
         return ZoneGraph(search.finished(_MAX_EXACT_WORK if is_exact else np.inf))
 
     def _wanted_vertices(self, zones: ZoneGraph) -> list[BoolArray]:
+        """Return the Büchi sets, each of which a loop must visit: where time can pass, and each recurring condition."""
         recurring = zones.values(self.recurring)
         if recurring and zones.search.fields.is_symmetric:  # a renaming turns one condition into another
             recurring = [np.any(recurring, axis=0)]
@@ -110,10 +117,12 @@ class LoopQuery:
             for bits in (zones.kept_clocks(inner), zones.neglected_groups(inner, self.is_fair)):
                 demands += (bits >> bit & 1 == 0 for bit in range(64) if (bits >> bit & 1).any())
             demands.append(zones.graph.targets[inner] == start)
-            yield [zones.space.record(Edge, edge) for edge in zones.edges[inner[_tour(zones, inner, start, demands)]]]
+            transitions = inner[_tour(zones, inner, start, demands)]
+            yield [zones.space.record(Edge, edge) for edge in zones.edges[transitions]]
 
 
 def _loops_among_ties(untied: LoopQuery, around: Components, ties: BoolArray) -> Components:
+    """Return the suspects without ties that lie within components with a tie."""
     with_ties = around.with_transition(ties[around.zones.graph.labels[around.inner]])
     return untied.suspects(around.zones, with_ties.vertices)
 
@@ -179,11 +188,13 @@ def _without_wait(zones: ZoneGraph, labels: BoolArray) -> BoolArray | None:
 
 
 def _has_marks(zones: ZoneGraph) -> BoolArray:
+    """Return the mask of the vertices in which a folded link has further copies."""
     space = zones.space
     states = space.column(Location.state, zones.locations)
     return np.asarray(space.read(states[:, None] + 8 * np.arange(space.native.words, space.fields.words)).any(axis=1))
 
 
 def _may_recur_at_once(move: Move) -> bool:
+    """Return whether a move is a step, other than a fault, that may repeat without a delay."""
     has_waited = any(bound.ticks.low > 0 for bound in move.bounds[:1])
     return move.kind is Kind.STEP and not move.is_fault and not has_waited

@@ -14,7 +14,7 @@ from conclave.engines.liveness.graph.csr import Int32Array, Int64Array
 from conclave.engines.zones.kernels_locations import Edge
 from conclave.engines.zones.kernels_matrix import UNBOUNDED, Location
 from conclave.engines.zones.kernels_search import Zone
-from conclave.engines.zones.search import ZoneSearch, deadlines_of, first_valuation, has_outage
+from conclave.engines.zones.search import ZoneSearch, first_valuation, has_outage, invariant_of
 from conclave.engines.zones.space import ZoneSpace
 
 _MAX_ROUNDS = 40
@@ -22,7 +22,7 @@ _MAX_ROUNDS = 40
 
 
 class Stay(NamedTuple):
-    """A run leaves a location by an edge, or ends there, with one of the valuations of a matrix."""
+    """A run leaves a location by an edge, or ends there, with one of the valuations of a DBM."""
 
     location: int
     valuations: Int32Array
@@ -30,11 +30,15 @@ class Stay(NamedTuple):
 
 
 class Event(NamedTuple):
+    """A delay, followed by an edge unless the run ends."""
+
     delay: int
     edge: Edge | None
 
 
 class Schedule(NamedTuple):
+    """A timed run from the location at the address ``start``. With a loop, it is a lasso."""
+
     start: int
     prefix: list[Event]
     loop: Sequence[Event] = ()
@@ -42,22 +46,23 @@ class Schedule(NamedTuple):
 
 def stay_in(space: ZoneSpace, location: int, outage: int = 0, label: int = -1) -> Stay:
     """Return the valuations that have at least this time without a leader, and allow the move with this label."""
-    deadlines = deadlines_of(space, location)
-    lowest = np.zeros_like(deadlines)
+    invariant = invariant_of(space, location)
+    lowest = np.zeros_like(invariant)
     lowest[1:2] = outage
-    matrix = np.subtract.outer(deadlines, lowest).astype(np.int32)
-    matrix[deadlines == UNBOUNDED] = UNBOUNDED
-    np.fill_diagonal(matrix, 0)
+    dbm = np.subtract.outer(invariant, lowest).astype(np.int32)
+    dbm[invariant == UNBOUNDED] = UNBOUNDED
+    np.fill_diagonal(dbm, 0)
     if label >= 0:
-        space.kernels.apply_guard(space.fields, location, label, matrix)
-    return Stay(location, matrix)
+        space.kernels.apply_guard(space.fields, location, label, dbm)
+    return Stay(location, dbm)
 
 
 def schedule_to(search: ZoneSearch, end: Stay) -> Schedule:
+    """Return a timed run to one of the valuations of ``end``, which the search must have reached."""
     stays = _path_to(search, end)
     assert stays is not None, "the search has reached it"
     start = stays[0].location
-    return Schedule(start, [*_Timer(search.space, start).follow(stays)])
+    return Schedule(start, [*_DelayChooser(search.space, start).follow(stays)])
 
 
 def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
@@ -69,31 +74,36 @@ def schedule_loop(search: ZoneSearch, cycle: Sequence[Edge]) -> Schedule | None:
         return None
 
     for is_late in (False, True):
-        timer = _Timer(space, stays[0].location)
-        events = [*timer.follow(stays[:-1])]
+        chooser = _DelayChooser(space, stays[0].location)
+        events = [*chooser.follow(stays[:-1])]
         starts: dict[bytes, int] = {}
-        while (times := timer.times_that_matter(loop[0].location)) not in starts and len(starts) < _MAX_ROUNDS:
+        while (times := chooser.valuation_key(loop[0].location)) not in starts and len(starts) < _MAX_ROUNDS:
             starts[times] = len(events)
-            events += timer.follow(loop, is_late)
+            events += chooser.follow(loop, is_late)
         if times in starts and any(event.delay for event in events[starts[times] :]):
             return Schedule(stays[0].location, events[: starts[times]], events[starts[times] :])
     return None
 
 
 def valuation_after(space: ZoneSpace, valuation: Int64Array, edge: Edge) -> Int64Array:
-    after: Int64Array = valuation[space.array(edge.origins, space.record(Location, edge.target).clocks, np.uint8)]
+    """Return a valuation after the clock update of an edge. A fault also resets the clock of the outage."""
+    target = space.record(Location, edge.target)
+    origins = space.array(edge.origins, target.clocks, np.uint8)
+    after: Int64Array = valuation[origins]
     if space.automaton.moves[edge.label].is_fault and has_outage(space, np.array([edge.target]))[0]:
         after[1] = 0
     return after
 
 
 def _before(space: ZoneSpace, edge: Edge, later: Stay) -> Stay | None:
+    """Return the valuations from which an edge and a delay lead into ``later``, or None if there are none."""
     stay = stay_in(space, int(edge.source))._replace(edge=edge)
     is_fault = space.automaton.moves[edge.label].is_fault
     return stay if space.kernels.step_back(space.fields, edge, later.valuations, stay.valuations, is_fault) else None
 
 
 def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
+    """Return the stays from an initial location to ``end``, or None if the search has not reached it."""
     space = search.space
     stays = [end]
     while address := space.kernels.first_zone_in(search.fields, stays[-1].location, stays[-1].valuations):
@@ -110,6 +120,7 @@ def _path_to(search: ZoneSearch, end: Stay) -> list[Stay] | None:
 
 
 def _repeatable(space: ZoneSpace, cycle: Sequence[Edge]) -> list[Stay] | None:
+    """Return the stays from which a cycle can repeat forever, as a greatest fixed point; None if none is found."""
     end = stay_in(space, int(cycle[0].source))
     for _ in range(_MAX_ROUNDS):
         stays = [end]
@@ -123,7 +134,9 @@ def _repeatable(space: ZoneSpace, cycle: Sequence[Edge]) -> list[Stay] | None:
     return None
 
 
-class _Timer:
+class _DelayChooser:
+    """Follows a path with a single valuation, and chooses the delay before each edge."""
+
     def __init__(self, space: ZoneSpace, start: int) -> None:
         self._space = space
         self._valuation = first_valuation(space, start)
@@ -132,17 +145,19 @@ class _Timer:
         """By then, nothing in the state of the model counts any more."""
 
     def follow(self, stays: Sequence[Stay], is_late: bool = False) -> Iterator[Event]:
-        for location, matrix, edge in stays:
-            delay = int((-matrix[0] - self._valuation).max())
+        """Yield an event for each stay, with the shortest delay that reaches it, or the longest if ``is_late``."""
+        for location, dbm, edge in stays:
+            delay = int((-dbm[0] - self._valuation).max())
             if is_late and not self._space.record(Location, location).is_urgent:
-                left = (matrix[:, 0] - self._valuation)[matrix[:, 0] != UNBOUNDED]
+                left = (dbm[:, 0] - self._valuation)[dbm[:, 0] != UNBOUNDED]
                 delay = int(min(left[1:], default=delay + self._idle_time))
             self._valuation[1:] += delay
             if edge is not None:
                 self._valuation = valuation_after(self._space, self._valuation, edge)
             yield Event(delay, edge)
 
-    def times_that_matter(self, location: int) -> bytes:
-        deadlines = deadlines_of(self._space, location)
-        highest = np.where(deadlines == UNBOUNDED, first_valuation(self._space, location), deadlines)
+    def valuation_key(self, location: int) -> bytes:
+        """Return the valuation with its free clocks capped. A loop closes when this key repeats."""
+        invariant = invariant_of(self._space, location)
+        highest = np.where(invariant == UNBOUNDED, first_valuation(self._space, location), invariant)
         return np.minimum(self._valuation, highest).tobytes()

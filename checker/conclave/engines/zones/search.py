@@ -28,7 +28,9 @@ _ACTIONS = {Kind.CUT_OFF: NOTE, Kind.ERROR: FAIL}
 
 
 class ZoneSearch:
-    """labels: the mask of the moves that it takes.
+    """A forward search. Give it roots by ``from_start`` or ``from_zones``, and run it by ``slices`` or ``finished``.
+
+    labels: the mask of the moves that it takes.
 
     region: the numbers of the representatives whose locations it enters.
     is_plain: it renames no node, so that its cycles are those of runs, and tell the nodes apart.
@@ -61,7 +63,7 @@ class ZoneSearch:
             "cost": 1 + _FAULT_LEVELS * space.labels_of(lambda move: move.is_fault and move.rule.is_bounded),
             "is_excluded": is_excluded,
             "newest": reserve(space.max_locations, np.int64),
-            "shelves": reserve(space.max_locations, np.int64),
+            "passed": reserve(space.max_locations, np.int64),
             "first_waiting": reserve(LEVELS, np.int64),
             "last_waiting": reserve(LEVELS, np.int64),
         }
@@ -79,13 +81,15 @@ class ZoneSearch:
         return self.fields.deepest % _FAULT_LEVELS
 
     def has_reached(self, locations: Int64Array) -> BoolArray:
+        """Return for each location whether this search has a zone in it."""
         return np.asarray(self._arrays["newest"][self.space.column(Location.number, locations)] != 0)
 
     def from_start(self, locations: Int64Array) -> Self:
         """Begin in some of the ``initial_locations``."""
         for address in locations.tolist():
             check_deadlines()
-            self.space.kernels.add_zone(self.fields, address, matrix_of(first_valuation(self.space, address)), 0, 0)
+            dbm = point_dbm(first_valuation(self.space, address))
+            self.space.kernels.add_zone(self.fields, address, dbm, 0, 0)
         return self
 
     def from_zones(self, base: ZoneSearch, zones: Int64Array, edges: Int64Array | None = None) -> Self:
@@ -111,6 +115,7 @@ class ZoneSearch:
             yield self.fields.work
 
     def finished(self, max_work: float = np.inf) -> Self:
+        """Run the search to its end, and return it. Raise ``Undecided`` if that takes more than ``max_work``."""
         if any(work > max_work for work in self.slices()):
             raise Undecided("the zones have a loop that could be neither confirmed nor ruled out")
         return self
@@ -132,23 +137,27 @@ def initial_locations(space: ZoneSpace) -> Int64Array:
     return np.array(addresses, np.int64)
 
 
-def deadlines_of(space: ZoneSpace, address: int) -> Int64Array:
+def invariant_of(space: ZoneSpace, address: int) -> Int64Array:
+    """Return the upper bound U of each clock of a location."""
     location = space.record(Location, address)
-    return space.array(location.longest, location.clocks, np.int32).astype(np.int64)
+    return space.array(location.invariant, location.clocks, np.int32).astype(np.int64)
 
 
 def has_outage(space: ZoneSpace, locations: Int64Array) -> BoolArray:
-    """Return where a leader is owed. The clock of the outage is then the first."""
-    return np.asarray(space.read(space.column(Location.first, locations) + 1, np.uint8) > 1)
+    """Return for each location whether a leader is owed. Clock 1 is then that of the outage."""
+    return np.asarray(space.read(space.column(Location.first_clock, locations) + 1, np.uint8) > 1)
 
 
 def first_valuation(space: ZoneSpace, address: int) -> Int64Array:
-    """All clocks begin at 0, but the first expiry is no tie."""
-    valuation = np.where(deadlines_of(space, address) == UNBOUNDED, space.automaton.timing.latency + 1, 0)
-    valuation[: 1 + has_outage(space, np.array([address]))[0]] = 0
+    """Return the initial valuation: 0, but the clocks of ties exceed the latency, since the first expiry is no tie."""
+    is_free = invariant_of(space, address) == UNBOUNDED
+    valuation = np.where(is_free, space.automaton.timing.latency + 1, 0)
+    if has_outage(space, np.array([address]))[0]:
+        valuation[1] = 0
     return valuation
 
 
-def matrix_of(valuation: Int64Array) -> np.typing.NDArray[np.int32]:
+def point_dbm(valuation: Int64Array) -> np.typing.NDArray[np.int32]:
+    """Return the canonical DBM of a single valuation v: D[i,j] = v[i] - v[j]. Requires v[0] = 0."""
     values = np.minimum(valuation, UNBOUNDED // 2)  # only a clock without a deadline gets so far
     return np.subtract.outer(values, values).astype(np.int32)

@@ -1,4 +1,8 @@
-"""The machine code of an automaton, and the memory that holds its locations, edges and zones."""
+"""The machine code of an automaton, and the memory that holds its locations, edges and zones.
+
+The kernels are the same for all models. What depends on the model reaches them through the struct ``Space``, as
+compiled functions and as tables by label. They allocate all records from one heap, and never free any.
+"""
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from itertools import accumulate
@@ -43,24 +47,40 @@ class Undecided(Exception):
 
 
 class ZoneSpace:
-    """The kernels refer to records by their addresses, which ``record``, ``array`` and ``column`` read."""
+    """A compiled automaton, and the heap that all its searches share.
+
+    The kernels refer to records by their addresses, which ``record``, ``array`` and ``column`` read.
+    """
 
     @activity(COMPILATION)
     def __init__(self, automaton: Automaton, native: NativeSystem, memory: int, renamings: Sequence[Renamed]) -> None:
-        """``native`` has the steps of the automaton, perhaps without obsolete messages."""
+        """Compile the automaton, and reserve a heap of ``memory`` bytes.
+
+        ``native`` has the steps of the automaton, perhaps without obsolete messages.
+        """
         self.automaton = automaton
         self.renamings = renamings
         self.system = native.system
         self.native = native
         self._folded = FoldedLinks(automaton, native) if automaton.is_folded else None
-        self._words = native.words + automaton.is_folded * len(automaton.clocks.links)
+        mark_words = len(automaton.clocks.links) if automaton.is_folded else 0
+        self._words = native.words + mark_words
         self.kernels = load_kernels()
         self.groups = np.array([*self._fairness_groups()], np.uint64)
 
         self._heap = reserve((memory + _MARGIN) // 8, np.int64)
         self._base = self._heap.ctypes.data
         self.max_locations = self._heap.nbytes // Location.bytes
-        self._arrays = self._scratch() | self._tables()  # the struct holds only their addresses
+
+        description = _description(automaton)
+        self._code, generators = self._compile(description)
+
+        # The struct holds only addresses, so this attribute keeps the arrays alive.
+        self._arrays = {
+            **self._scratch(len(description)),
+            **self._move_tables(description),
+            **self._symmetry_tables(generators),
+        }
         self.fields = Space.new(
             step=self.native.step,
             check=self.native.check,
@@ -80,61 +100,82 @@ class ZoneSpace:
 
     @property
     def memory(self) -> int:
+        """The bytes of the heap that are in use."""
         return self.fields.free - self._base
 
     @property
     def locations(self) -> Int64Array:
+        """The addresses of the locations found so far, by their numbers."""
         return self._arrays["locations"][: self.fields.count]
 
     def record(self, kind: type[S], address: Any) -> S:
+        """Return a view of the struct at an address."""
         return kind(self.array(address, kind.size, np.int64))
 
     def array(self, address: Any, length: int, dtype: DTypeLike) -> NDArray[Any]:
+        """Return a view of the array at an address."""
         return np.frombuffer(self._heap, dtype, length, int(address) - self._base)
 
     def read(self, addresses: Int64Array, dtype: DTypeLike = np.int64) -> NDArray[Any]:
-        return np.asarray(self._heap.view(dtype)[(addresses - self._base) // np.dtype(dtype).itemsize])
+        """Return the value at each address."""
+        indices = (addresses - self._base) // np.dtype(dtype).itemsize
+        return np.asarray(self._heap.view(dtype)[indices])
 
     def column(self, field: Any, addresses: Int64Array) -> Int64Array:
         """Return a field, such as ``Zone.location``, of many records."""
         return self.read(addresses + 8 * field.offset)
 
     def state_of(self, number: int) -> NDArray[np.uint64]:
-        return self.array(self.record(Location, self.locations[number]).state, self.native.words, np.uint64)
+        """Return the packed state of the location with this number, without the marks of folded links."""
+        location = self.record(Location, self.locations[number])
+        return self.array(location.state, self.native.words, np.uint64)
 
-    def labels_of(self, is_meant: Callable[[Move], bool]) -> BoolArray:
-        return np.array([*map(is_meant, self.automaton.moves)], np.bool_)
+    def labels_of(self, is_selected: Callable[[Move], bool]) -> BoolArray:
+        """Return the mask of the labels whose moves satisfy a predicate."""
+        return np.array([*map(is_selected, self.automaton.moves)], np.bool_)
 
     def evaluate(self, conditions: Sequence[Expr], locations: Int64Array) -> Iterator[BoolArray]:
+        """Yield for each condition the mask of the locations that satisfy it."""
         states = self.column(Location.state, locations)
         masks = np.empty(states.size, np.uint64)
         predicates = [Predicate("", condition, (), self.system.terms.false) for condition in conditions]
         for start in range(0, len(predicates), PER_CHECK):
             batch = predicates[start : start + PER_CHECK]
             self.kernels.evaluate_locations(self.native.predicates_address(batch), states, states.size, masks)
-            yield from (masks >> np.uint64(bit) & np.uint64(1) != 0 for bit in range(len(batch)))
+            for bit in range(len(batch)):
+                yield (masks >> np.uint64(bit)) & np.uint64(1) != 0
 
     def _fairness_groups(self) -> Iterator[int]:
-        """Yield the bit of each label. Strong fairness counts as weak, and a timeout with a deadline needs none."""
+        """Yield for each label the bit of its fairness group, or 0.
+
+        Strong fairness counts as weak, and a timeout with a deadline needs none.
+        """
         timing = self.automaton.timing
         unstable = queues_with_unstable_head(self.automaton.control)
-        keys: dict[int, Hashable] = {}
-        for label, move in sorted(enumerate(self.automaton.moves), key=lambda pair: timing.is_urgent(pair[1].rule)):
+        moves = self.automaton.moves
+        urgent_last = sorted(enumerate(moves), key=lambda pair: timing.is_urgent(pair[1].rule))
+
+        group_of: dict[int, Hashable] = {}
+        for label, move in urgent_last:
             has_deadline = move.rule.expiry is not None and timing.is_urgent(move.rule)
             if move.kind is Kind.STEP and move.rule.is_fair and not has_deadline:
                 if shared := move.rule.fairness_group(move.block.arguments):
-                    keys[label] = shared
+                    group_of[label] = shared
                 elif move.block.queue not in unstable:
-                    keys[label] = choice_of(self.system, move.block)
-        bits = {key: 1 << k for k, key in enumerate(dict.fromkeys(keys.values())) if k < _MAX_GROUPS}
-        return (bits.get(keys.get(label), 0) for label in range(len(self.automaton.moves)))
+                    group_of[label] = choice_of(self.system, move.block)
 
-    def _scratch(self) -> dict[str, NDArray[Any]]:
+        groups = list(dict.fromkeys(group_of.values()))
+        bits = {group: 1 << k for k, group in enumerate(groups[:_MAX_GROUPS])}
+        return (bits.get(group_of.get(label), 0) for label in range(len(moves)))
+
+    def _scratch(self, description_length: int) -> dict[str, NDArray[Any]]:
+        """Return the fields of ``Space`` that the kernels write to."""
         words = self._words
         fanout = self.native.fanout + 1 if self._folded is None else self._folded.successors
         return {
             "buckets": reserve(BUCKETS, np.int64),
             "locations": reserve(self.max_locations, np.int64),
+            "description": np.zeros(description_length, np.int64),
             "kinds": np.zeros(fanout, np.int32),
             "labels": np.zeros(fanout, np.int32),
             "successors": np.zeros(fanout * words, np.int64),
@@ -145,34 +186,52 @@ class ZoneSpace:
             "matrices": np.zeros(3 * _MATRIX_BYTES, np.uint8),
         }
 
-    def _tables(self) -> dict[str, NDArray[Any]]:
-        """Compile what the kernels call, and return what they look up."""
-        automaton = self.automaton
-        slots = automaton.clocks.slots
-        bounds = [bound for move in automaton.moves for bound in move.bounds]
-        description = [*(value for slot in slots for value in slot.description), automaton.is_urgent]
-        description += dict.fromkeys(bound.ticks for bound in bounds if bound.ticks not in description)
+    def _compile(self, description: list[Expr]) -> tuple[JitModule, list[int]]:
+        """Compile the functions that the kernels call. Return their code, and the address of each renaming's generator.
 
+        ``describe`` evaluates the description of a location. ``settle`` reads from a successor how many clocks each
+        slot keeps, and clears the marks of the step. ``keys`` gives the nodes the keys by which symmetry sorts them.
+        """
+        clocks = self.automaton.clocks
         module = ModuleBuilder()
         self._add_function(module, "describe", description, {})
-        self._add_function(module, "settle", [slot.kept for slot in slots], automaton.clocks.settled)
-        names = {element.generator: f"rename{k}" for k, element in enumerate(self.renamings) if k}
+        self._add_function(module, "settle", [slot.kept for slot in clocks.slots], clocks.settled)
+
+        identity, *others = self.renamings
+        names = {element.generator: f"rename{k}" for k, element in enumerate(others, start=1)}
         if names and (node := node_domain(self.system.model)) is not None:
-            add_keys(module, self.native, node, self.renamings[0].old_nodes.size)
+            add_keys(module, self.native, node, identity.old_nodes.size)
             for generator, name in names.items():
                 add_renaming(module, name, self.native.layout, node, generator)
-        self._code = JitModule(module.text(), optimized=len(names) > 2)
 
-        triples = [(slots.index(slot), description.index(ticks), is_upper) for slot, ticks, is_upper in bounds]
+        code = JitModule(module.text(), optimized=len(names) > 2)
+        generators = [code.address(names[element.generator]) for element in others]
+        return code, [0, *generators]  # the identity has no generator
+
+    def _move_tables(self, description: list[Expr]) -> dict[str, NDArray[Any]]:
+        """Return the fields of ``Space`` that describe the moves and their clock guards."""
+        moves = self.automaton.moves
+        slots = self.automaton.clocks.slots
+        bounds = [
+            (slots.index(bound.slot), description.index(bound.ticks), bound.is_upper)
+            for move in moves
+            for bound in move.bounds
+        ]
+        ends_of_guards = accumulate(len(move.bounds) for move in moves)
+        behind = [move.block.arguments[2].value if move.rule.at_head else MAX_CLOCKS for move in moves]
         return {
-            "description": np.zeros(len(description), np.int64),
             "needs_time": self.labels_of(lambda move: move.kind in (Kind.RIPENING, Kind.IDLING)),
-            "behind": np.array([m.block.arguments[2].value if m.rule.at_head else MAX_CLOCKS for m in automaton.moves]),
+            "behind": np.array(behind),
             "group": self.groups,
-            "first_bound": np.array([0, *accumulate(len(move.bounds) for move in automaton.moves)]),
-            "bounds": np.array(triples, np.int64),
+            "first_bound": np.array([0, *ends_of_guards]),
+            "bounds": np.array(bounds, np.int64),
+        }
+
+    def _symmetry_tables(self, generators: list[int]) -> dict[str, NDArray[Any]]:
+        """Return the fields of ``Space`` that describe the symmetry group."""
+        return {
             "parent": np.array([element.parent for element in self.renamings]),
-            "generator": np.array([0, *(self._code.address(names[one.generator]) for one in self.renamings[1:])]),
+            "generator": np.array(generators),
             "old_nodes": np.array([element.old_nodes for element in self.renamings]),
             "old_slots": np.array([element.old_slots for element in self.renamings]),
         }
@@ -181,10 +240,21 @@ class ZoneSpace:
         """Emit a function that writes the values to ``out``, and then updates the state in place."""
         function = FunctionBuilder(module, f"i64 @{name}(ptr %state, ptr %out)")
         translator = NativeTranslator(function, self.native.layout)
-        numbers = dict(enumerate(translator.scalar(self.system.terms.number(value)) for value in values))
-        for target, words in (("%out", numbers), ("%state", changed_words(translator, updates))):
+        numbers = [translator.scalar(self.system.terms.number(value)) for value in values]
+        stores = {"%out": dict(enumerate(numbers)), "%state": changed_words(translator, updates)}
+
+        for target, words in stores.items():
             for index, word in words.items():
                 address = function.emit(f"getelementptr i64, ptr {target}, i64 {index}")
                 function.emit_void(f"store i64 {word}, ptr {address}")
         function.emit_void("ret i64 0")
         module.add(function)
+
+
+def _description(automaton: Automaton) -> list[Expr]:
+    """Return what the kernels ask of a location: each ``Slot.description``, its urgency, and the guards' constants."""
+    description = [value for slot in automaton.clocks.slots for value in slot.description]
+    description.append(automaton.is_urgent)
+
+    constants = dict.fromkeys(bound.ticks for move in automaton.moves for bound in move.bounds)
+    return description + [ticks for ticks in constants if ticks not in description]

@@ -30,6 +30,7 @@ class Renamed(NamedTuple):
 
 
 def identity(automaton: Automaton, nodes: int = 0) -> Renamed:
+    """Return the renaming that changes nothing."""
     return Renamed(0, (), np.arange(nodes), np.arange(len(automaton.clocks.slots)), np.arange(len(automaton.moves)))
 
 
@@ -54,11 +55,17 @@ def find_renamings(
     def is_symmetry(permutation: Permutation) -> bool:
         has_room = len(generators) + 1 < _MAX_INTERCHANGEABLE
         found = _proved(prover, automaton, conditions, permutation) if has_room else None
-        generators.extend([found] if found else [])
+        if found is not None:
+            generators.append(found)
         return found is not None
 
     find_group(nodes, is_symmetry)
-    elements = [identity(automaton, nodes)]
+    return _generated_group(identity(automaton, nodes), generators)
+
+
+def _generated_group(neutral: Renamed, generators: Sequence[Renamed]) -> list[Renamed]:
+    """Return all products of the generators, each after its parent."""
+    elements = [neutral]
     known = {elements[0].old_nodes.tobytes()}
     for number, element in enumerate(elements):  # the list grows during the loop
         for _, generator, old_nodes, old_slots, old_labels in generators:
@@ -70,7 +77,10 @@ def find_renamings(
 
 
 def _changes_durations(automaton: Automaton, renaming: Renaming) -> bool:
-    """Many elections rank their nodes by their timeouts, which neither a sample nor the proof of the steps sees."""
+    """Return whether a renaming maps a timer to one with other durations.
+
+    Many elections rank their nodes by their timeouts, which neither a sample nor the proof of the steps sees.
+    """
     system = automaton.system
     timers = automaton.clocks.timer_states.values()
     durations = {timer.cell: (timer.shortest.low, timer.longest.high) for timer in timers}
@@ -81,6 +91,8 @@ def _changes_durations(automaton: Automaton, renaming: Renaming) -> bool:
 def _proved(
     prover: SymmetryProver, automaton: Automaton, conditions: Sequence[Sequence[Expr]], permutation: Permutation
 ) -> Renamed | None:
+    """Return a permutation as a generator, if it provably preserves the steps, the slots and the conditions."""
+
     def maps_to(old: Expr, new: Expr) -> bool:
         never = automaton.system.terms.false
         return prover.maps_to(Predicate("", old, (), never), Predicate("", new, (), never), permutation)
