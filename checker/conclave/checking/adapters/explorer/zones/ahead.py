@@ -21,6 +21,8 @@ class Ahead(Generic[T]):
         self._process: Process | None = None
 
     def start(self, background: Background, model: Model, count: int = 1) -> None:
+        """Begin the first ``count`` pieces in another process, if one is available."""
+
         def attempt() -> Iterator[T]:
             with suppress(Exception):  # the work is then repeated in its turn, and meets the same exception
                 yield from map(self._work, range(count))
@@ -36,7 +38,10 @@ class Ahead(Generic[T]):
         return self._process.values
 
     def results(self, count: int = 1) -> list[T]:
-        """This process works from the last piece down, until it meets the other."""
+        """Return the results of the first ``count`` pieces, and compute those that are missing.
+
+        This process works from the last piece down, until it meets the other.
+        """
         last: list[T] = []
         if self._process is not None:
             while len(self.collect()) + 1 < count - len(last):

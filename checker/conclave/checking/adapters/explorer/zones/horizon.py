@@ -21,7 +21,10 @@ from conclave.semantics.results.scope_text import belongs_to_environment
 
 
 class Horizon:
-    """``reached`` has the vertices of the whole graph in which a step is cut off."""
+    """The part of a zone graph in which a bound cuts off steps.
+
+    ``reached`` has the vertices of the whole graph in which a step is cut off.
+    """
 
     def __init__(self, zones: ZoneGraph) -> None:
         space = zones.space
@@ -76,7 +79,10 @@ class Horizon:
 
 
 def _has_backlog(zones: ZoneGraph) -> BoolArray:
-    """In the instant in which a fault ends, the messages that it has held up still keep the lowest counter down."""
+    """Return the mask of the vertices in which a message is overdue and a receipt is enabled.
+
+    In the instant in which a fault ends, the messages that it has held up still keep the lowest counter down.
+    """
     automaton = zones.space.automaton
     overdue = (link.is_due for link in automaton.clocks.links.values())
     deliveries = zones.space.labels_of(lambda move: move.kind is Kind.STEP and move.rule.kind is RuleKind.RECEIVE)
@@ -84,6 +90,7 @@ def _has_backlog(zones: ZoneGraph) -> BoolArray:
 
 
 def _has_temporary_fault(zones: ZoneGraph) -> BoolArray:
+    """Return the mask of the vertices in which a link is stalled, or a fair repair of a fault is enabled."""
     space = zones.space
     (is_stalled,) = zones.values([space.automaton.clocks.is_stalled])
     repairs = space.labels_of(lambda m: m.kind is Kind.STEP and m.rule.is_fair and belongs_to_environment(m.rule))

@@ -76,10 +76,12 @@ class Conditions(StateFormulas):
         self.sets.append([self.error])
 
     def of(self, formula: Formula) -> Expr:
+        """Return a state formula as an expression over the location."""
         return self.value(to_nnf(resolve_atoms(self.system.model, formula), positive=True))
 
 
 def _asked(formula: Formula) -> Iterator[Sequence[Formula]]:
+    """Yield the state formulas that deciding a formula evaluates, in sets whose members a symmetry may permute."""
     for part in conjuncts(formula):
         if is_ctl(part) or (shape := shape_of(part)) is None:
             yield from ([one] for one in atoms_of(part).values())
@@ -89,15 +91,20 @@ def _asked(formula: Formula) -> Iterator[Sequence[Formula]]:
 
 
 class _AtHorizon(Exception):
+    """A violation may lie beyond the horizon, to which ``trace`` leads."""
+
     def __init__(self, trace: Trace) -> None:
         self.trace = trace
 
     def doubted(self, verdict: Verdict) -> Verdict:
+        """Return the verdict as unknown, with the run to the horizon."""
         reason = "no violation up to the horizon, but one may follow beyond it; try --wider 4"
         return replace(verdict.as_unknown(Stop(Cause.HORIZON, reason, Safeguard.NO_PROGRESS)), trace=self.trace)
 
 
 class ZoneRuns:
+    """Decides temporal properties on the graph of a complete search, or raises ``Undecided``."""
+
     def __init__(self, zones: ZoneGraph, model: Model, conditions: Conditions) -> None:
         space = self._space = zones.space
         self.zones = zones
@@ -141,12 +148,16 @@ class ZoneRuns:
     # Verdicts.
 
     def passing_of_time(self, builder: VerdictBuilder) -> Verdict:
-        """The questions about ties need the figure even if recovery is not checked."""
+        """Return the verdict that no fair run without faults is Zeno, or raise ``Undecided``.
+
+        The questions about ties need the figure even if recovery is not checked.
+        """
         self._require_passing_time()
         needs_figure = self._space.automaton.timing.leader_within is not None and self._ties.any()
         return builder.build(NO_STARVED_TIMEOUT, Outcome.HOLDS, failover=self._failover if needs_figure else None)
 
     def time_limit(self, prop: Property, builder: VerdictBuilder) -> Verdict:
+        """Decide whether each outage without ties ends within ``leader_within``."""
         limit = self._space.automaton.timing.leader_within
         assert limit is not None
         if (trace := self._outages.lasting(limit + 1)) is not None:
@@ -159,6 +170,7 @@ class ZoneRuns:
         return verdict
 
     def verdict(self, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+        """Decide a temporal property. A counterexample is replayed, and a proof requires that time passes."""
         if prop is NO_STARVED_TIMEOUT:
             return self.passing_of_time(builder)
         if self.zones.values([self._conditions.error])[0].any():
@@ -199,6 +211,7 @@ class ZoneRuns:
     # Counterexamples.
 
     def _counterexamples(self, prop: TemporalProperty, formula: Formula) -> Iterator[Schedule | None]:
+        """Yield a counterexample, or None, for each part of a formula."""
         if is_ctl(formula):
             yield self._dead_end(formula)
             return
@@ -211,6 +224,7 @@ class ZoneRuns:
                 raise Undecided("zones do not decide a formula of this form")
 
     def _run_of_shape(self, shape: FormulaShape) -> Schedule | None:
+        """Return a run with the shape of a violation, or None if there is none."""
         zones = self.zones
         if shape.is_safety and shape.trigger is not None:
             return self._schedule_to(zones, self._where(shape.trigger))
@@ -231,6 +245,7 @@ class ZoneRuns:
         return self._loop_among(zones, self._where(shape.lasting, zones), query, ties)
 
     def _loop_among(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery, ties: BoolArray) -> Schedule | None:
+        """Return a lasso whose loop stays among the vertices, or None. Raise if ties or the horizon may hide one."""
         if schedule := query.find(zones, vertices):
             return schedule
         if ties.any():
@@ -241,7 +256,10 @@ class ZoneRuns:
         return None
 
     def _ceasing(self, shape: FormulaShape) -> BoolArray:
-        """Zones have no ticks, and tell a tie from an expiry only in order to leave it out."""
+        """Return the mask of the labels that a run of this shape takes only finitely often.
+
+        Zones have no ticks, and tell a tie from an expiry only in order to leave it out.
+        """
         rules = {rule.name: rule for rule in self.model.rules}
         names = {name.rule for step in shape.ceasing for name in parse_step_names(self.model, step.name)}
         ties = {name for name, rule in rules.items() if rule.is_clocked_tie}
@@ -251,6 +269,7 @@ class ZoneRuns:
         return np.asarray(np.any(masks, axis=0))
 
     def _from_trigger(self, shape: FormulaShape) -> ZoneGraph:
+        """Return the graph of the zones that are reachable within ``shape.hold``, from the trigger or the start."""
         zones = self.zones
         search = ZoneSearch(self._space, region=zones.region(self._where(shape.hold)))
         if shape.trigger is None:
@@ -261,7 +280,10 @@ class ZoneRuns:
         return ZoneGraph(search.finished())
 
     def _deposed_without_fault(self) -> Iterator[Schedule | None]:
-        """The parts of ``stability`` that have no shape."""
+        """Yield for each node a run without faults in which it is the agreed leader and then loses office, or None.
+
+        These are the parts of ``stability`` that have no shape.
+        """
         model = self.model
         assert has_leaders(model)
         start = ZoneGraph(ZoneSearch(self._space, ~self._faults).from_start(initial_locations(self._space)).finished())
@@ -271,7 +293,10 @@ class ZoneRuns:
             yield self._schedule_to(later, ~self._where(atom(stays_in_office, arguments=(node,)), later))
 
     def _dead_end(self, formula: Formula) -> Schedule | None:
-        """A goal is out of reach if no path leads there, and within reach if each run without faults and ties does."""
+        """Return a run to a state from which the goal of an ``AG EF`` formula is unreachable, or None.
+
+        A goal is out of reach if no path leads there, and within reach if each run without faults and ties does.
+        """
         self._require_passing_time()
         goal = reachability_goal(formula)
         if goal is None:
@@ -293,9 +318,11 @@ class ZoneRuns:
         return None
 
     def _where(self, formula: Formula, zones: ZoneGraph | None = None) -> BoolArray:
+        """Return the mask of the vertices that satisfy a state formula, by default in the whole graph."""
         return (zones or self.zones).values([self._conditions.of(formula)])[0]
 
     def _schedule_to(self, zones: ZoneGraph, vertices: BoolArray) -> Schedule | None:
+        """Return a timed run to the location of the first of the vertices, or None if the mask is empty."""
         if not vertices.any():
             return None
         return schedule_to(zones.search, stay_in(self._space, int(zones.locations[vertices][0])))
@@ -310,11 +337,15 @@ class ZoneRuns:
         return may_stop_time(self.zones)
 
     def _require_passing_time(self) -> None:
+        """Raise ``Undecided`` if a fair run without faults may be Zeno."""
         if self._may_stop_time:
             raise Undecided("steps may follow each other forever in one instant")
 
     def _require_avoidable_ties(self) -> None:
-        """Chance can let the timers expire in the order in which they may, each more than a latency after the last."""
+        """Raise ``Undecided`` unless the range of each random timeout is wide enough to avoid all ties.
+
+        Chance can let the timers expire in the order in which they may, each more than a latency after the last.
+        """
         terms = self._conditions.terms
         clocks = self._space.automaton.clocks
         apart = terms.int(self._space.automaton.timing.latency + 1)
@@ -329,6 +360,7 @@ class ZoneRuns:
             raise Undecided("the range of a random timeout may be too narrow to stop the ties")
 
     def _require_room(self, zones: ZoneGraph, vertices: BoolArray, query: LoopQuery) -> None:
+        """Raise ``_AtHorizon`` if a run of the query may continue past the horizon."""
         if has_known_progress(self._space.system.model):
             return
         if found := self._schedule_to(zones, self._horizon.doubts(zones, vertices, query)):
