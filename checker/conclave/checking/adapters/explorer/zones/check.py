@@ -91,6 +91,7 @@ _TICKS_PER_STATE = 10
 
 
 def check_with_zones(request: Request, check_with_ticks: Callable[[Request], Run]) -> Run:
+    """Answer a request by zones, and pass what they leave undecided to ``check_with_ticks``."""
     try:
         with Background.of(request) as background:
             check = _ZoneCheck(request, background)
@@ -135,7 +136,10 @@ def _at_horizon_for_good(request: Request, result: Run) -> list[str]:
 
 
 class _ZoneCheck:
-    """The findings are attributes, so that they survive the end of the time."""
+    """One search of zones, and the verdicts that follow from it.
+
+    The findings are attributes, so that they survive the end of the time.
+    """
 
     is_folded = False
 
@@ -165,6 +169,7 @@ class _ZoneCheck:
             self._begin()
 
     def run(self) -> Run:
+        """Search and decide. If time or memory runs out, or the user interrupts, return the verdicts so far."""
         request = self._request
         try:
             with interruptible(request.deadline):
@@ -213,6 +218,7 @@ class _ZoneCheck:
         return has_new
 
     def _begin(self) -> None:
+        """Start a new search with the reductions that are proved so far."""
         automaton = self._automaton
         if self._native is None:
             system = replace(automaton.system, ignored=tuple(self._ignored or ()))
@@ -224,11 +230,13 @@ class _ZoneCheck:
         self._start_walks()
 
     def _start_walks(self) -> None:
+        """Prepare the random runs of the audit, and start them in another process if the search is large."""
         self._walks = Ahead(AUDIT, partial(random_walk, self._search, self._model))
         if self._request.budget.has_many_zones:
             self._walks.start(self._background, self._model, _AUDITS[-1])
 
     def _explore(self) -> Stop | None:
+        """Run the search. Return why it stopped early, or None if it is complete."""
         request = self._request
         for _ in self._search.slices():
             self._find_violations()
@@ -247,7 +255,10 @@ class _ZoneCheck:
         return self._fail(self._failing_run()) if self._search.has_failed else None
 
     def _add_reduction(self) -> bool:
-        """Without obsolete messages, a proof names the spread of its counters. So they stay while they cost little."""
+        """Turn on the reductions that a search of this size is worth. Return whether there is a new one.
+
+        Without obsolete messages, a proof names the spread of its counters. So they stay while they cost little.
+        """
         budget = self._request.budget
         before = budget.has_many_zones, budget.drops_messages
         has_backlogs = bool(self._model.parameters[SLOW_LINKS] or self._automaton.timing.pauses)
@@ -264,6 +275,7 @@ class _ZoneCheck:
         return has_new
 
     def _samples(self) -> SampledStates | None:
+        """Return some locations on which a symmetry is tested before its proof."""
         space = self._space
         if (node := node_domain(self._model)) is None:
             return None
@@ -271,6 +283,7 @@ class _ZoneCheck:
         return SampledStates(space.native, node, lambda k: space.state_of(k * spacing), _SAMPLES)
 
     def _find_violations(self) -> None:
+        """Record a counterexample for each invariant of the model that a newly reached location violates."""
         locations = self._space.locations[self._tested :]
         locations = locations[self._search.has_reached(locations)]
         self._tested = self._space.fields.count
@@ -284,12 +297,14 @@ class _ZoneCheck:
                     self._request.on_verdict(self._verdicts[prop.name])
 
     def _violation(self, prop: Property, location: int) -> Verdict:
+        """Return the verdict for a location that violates a state property, with a replayed run to it."""
         run = run_of(self._space, self._model, schedule_to(self._search, stay_in(self._space, location)))
         if prop.scope is not Scope.ALWAYS:  # until nothing waits
             run.follow([Event(UNBOUNDED, None)])
         return confirm_violation(self._builder, prop, run.trace())
 
     def _failing_run(self) -> Trace:
+        """Return a run that ends with the model error that stopped the search."""
         fields = self._search.fields
         end = stay_in(self._space, fields.failed, label=fields.failed_label)
         run = run_of(self._space, self._model, schedule_to(self._search, end))
@@ -299,6 +314,7 @@ class _ZoneCheck:
         raise ReplayError("the zones have a model error in a state where the interpreter finds none")
 
     def _fail(self, trace: Trace) -> Stop:
+        """Record a model error, and withdraw all proofs."""
         assert trace.fault is not None
         self._verdicts = {name: verdict for name, verdict in self._verdicts.items() if not verdict.is_proof}
         self._verdicts[NO_MODEL_ERROR.name] = self._builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
@@ -318,6 +334,7 @@ class _ZoneCheck:
     # The verdicts of a complete search.
 
     def _decide(self) -> None:
+        """Audit a complete search, and decide the remaining properties on its graph."""
         request = self._request
         zones = ZoneGraph(self._search)
         runs = ZoneRuns(zones, self._model, self._conditions)
@@ -352,6 +369,7 @@ class _ZoneCheck:
                     self._lasting_leader = unless_spurious(self._space.system, builder, temporal, decide)
 
     def _record(self, prop: Property | TemporalProperty, decide: Callable[[], Verdict]) -> None:
+        """Record the verdict of a property that has none yet. If zones do not decide it, add it to ``undecided``."""
         if prop.name in self._verdicts:
             return
         try:
@@ -362,6 +380,7 @@ class _ZoneCheck:
             self._verdicts[prop.name] = self._builder.unknown(prop, Stop(Cause.INCONCLUSIVE, reason))
 
     def _state_verdict(self, runs: ZoneRuns, prop: Property) -> Verdict:
+        """Decide a state property in the locations to which it applies."""
         if prop.function is leader_within:
             return runs.time_limit(prop, self._builder)
         k = self._states.index(prop)
@@ -385,6 +404,7 @@ class _ZoneCheck:
         return plural(self._search.fields.stored, "zone")
 
     def _most_varied(self) -> str:
+        """Return a clause that names the variables with the most values in a sample of locations, or an empty text."""
         space = self._space
         count = space.fields.count
         if count < _SAMPLED_VALUES or self._request.is_follow_up:
@@ -406,6 +426,7 @@ class _ZoneCheck:
         return VerdictBuilder(EXPLORER, self._model, extent, finds_shortest=False)
 
     def _result(self, stop: Stop | None) -> Run:
+        """Return the result of the check, with ``stop`` as the reason for each missing verdict."""
         request = self._request
         model = self._model
         chosen = request.selection
@@ -454,7 +475,7 @@ class _ZoneCheck:
 
 
 class _FoldedCheck(_ZoneCheck):
-    """Takes no reduction, since these know nothing of the marks of a folded link."""
+    """A check with folded links. It uses no reduction, since these ignore the marks of a folded link."""
 
     is_folded = True
 
@@ -466,7 +487,10 @@ class _FoldedCheck(_ZoneCheck):
 
 
 def _in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:
-    """While a timer runs, a tick is enabled."""
+    """Return the mask of the vertices in which a state property of this scope is checked.
+
+    While a timer runs, a tick is enabled.
+    """
     if scope is Scope.ALWAYS:
         return np.ones_like(zones.is_urgent)
     space = zones.space
@@ -478,6 +502,7 @@ def _in_scope(zones: ZoneGraph, scope: Scope) -> BoolArray:
 
 
 def _rule_statistics(zones: ZoneGraph) -> Iterator[RuleStatistics]:
+    """Yield for each rule how many zones enable it, and how many transitions take it."""
     space = zones.space
     for rule in space.system.model.rules:
         labels = np.array([move.rule is rule and move.has_target for move in space.automaton.moves])

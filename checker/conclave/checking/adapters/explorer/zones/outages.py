@@ -32,6 +32,8 @@ _FOLDED_OUTAGE = 4
 
 
 class Outages:
+    """Measures the outages of a zone graph. An outage lasts while a leader is owed, and each fault begins a new one."""
+
     def __init__(self, zones: ZoneGraph, model: Model) -> None:
         space = self._space = zones.space
         self._zones = zones
@@ -43,11 +45,12 @@ class Outages:
         self._is_cut_off = zones.enabling(self._goes_on & space.labels_of(lambda move: not move.has_target))
 
     def lasting(self, ticks: int) -> Trace | None:
-        """Return a run whose last outage lasts so long without a tie."""
+        """Return a run whose last outage lasts for ``ticks`` without a tie, or None if there is none."""
         search = self._search(self.untied, ticks)
         return self._longest_run(search) if search.fields.longest_outage == ticks else None
 
     def failover(self, is_exact: bool) -> Failover:
+        """Return the failover time (the longest outage), with a run that attains it or shows it to be unbounded."""
         zones = self._zones
         timing = self._space.automaton.timing
         idle = self.is_leaderless & zones.enabling(self._space.labels_of(lambda move: move.kind is Kind.IDLING))
@@ -70,14 +73,21 @@ class Outages:
         return Failover(longest * timing.resolution, is_exact, worst, excludes_ties)
 
     def upper_bound(self) -> Failover:
-        """With folded links, a backlog may last for any time, so the search needs a limit."""
+        """Return an upper bound on the outages without ties, if the search finds one.
+
+        With folded links, a backlog may last for any time, so the search needs a limit.
+        """
         timing = self._space.automaton.timing
         limit = min(_FOLDED_OUTAGE * sum(timing.waits.values()), _MAX_OUTAGE)
         longest = self._search(self.untied, limit).fields.longest_outage
         return Failover(longest * timing.resolution if longest < limit else None)
 
     def have_forced_ties(self, longest: int) -> bool:
-        """Return whether an outage gets, without a tie, to a moment from which it needs longer than this to end."""
+        """Return whether an outage reaches, without a tie, a state from which it cannot end within ``longest`` ticks.
+
+        A backward search collects the valuations that can end it in time, until they include all reachable ones or stop
+        growing. If that search reaches its limit of work, the answer is False.
+        """
         space = self._space
         zones = self._zones
         is_open = self.is_leaderless & ~self._is_cut_off
@@ -113,7 +123,10 @@ class Outages:
         return automaton.clocks.slots.index(move.bounds[0].slot) if is_slow else 0
 
     def _deciding_search(self) -> tuple[ZoneSearch, bool]:
-        """Leave the ties out if an outage can repeat them, or they add whole rounds until a bound ends it."""
+        """Return the search whose longest outage is the failover time, and whether it leaves out ties.
+
+        Leave the ties out if an outage can repeat them, or they add whole rounds until a bound ends it.
+        """
         zones = self._zones
         graph = zones.graph
         if ONLY_UNTIED in size_overrides(self._model):
@@ -132,6 +145,7 @@ class Outages:
         return tied, False
 
     def _search(self, labels: BoolArray, limit: int = _MAX_OUTAGE) -> ZoneSearch:
+        """Search the leaderless locations from the start of each outage, until one reaches a positive ``limit``."""
         zones = self._zones
         graph = zones.graph
         may_begin = ~self.is_leaderless[zones.sources] | ~graph.labeled(self._goes_on)
@@ -146,6 +160,7 @@ class Outages:
         return search
 
     def _longest_run(self, search: ZoneSearch) -> Trace:
+        """Return a run of the model that ends with the longest outage of a search."""
         end = stay_in(self._space, search.fields.worst, search.fields.longest_outage)
         trace = run_of(self._space, self._model, schedule_to(search, end)).trace()
         if final_ticks(trace) < search.fields.longest_outage:  # in the zones, a stall of a refused message ends early
