@@ -16,6 +16,7 @@ from functools import reduce
 from operator import or_
 
 from conclave.base.errors import ModelMistake
+from conclave.base.text import Context, Phrase, Text
 from conclave.language.data.sizes import size_overrides
 from conclave.language.election import (
     Election,
@@ -76,7 +77,7 @@ def uniqueness(m: Election) -> bool:
 
 
 @in_every_state
-@empty_where("the model never rules out a leader (see is_rightful)")
+@empty_where(Text("the model never rules out a leader", Phrase(" (see is_rightful)", {Context.SHIPPED_MODEL: ""})))
 @told_by(lambda m: who_follows_whom(m))
 def validity(m: Election) -> bool:
     """Every live leader is a node that the algorithm allows to lead, such as the highest live node."""

@@ -8,7 +8,7 @@ do not depend on the machine.
 import pytest
 
 from conclave import check
-from conclave.command.terminal import reworded
+from conclave.command.terminal import for_terminal
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -44,7 +44,7 @@ def phrase(assumption: Assumption) -> str:
         case AssumptionKind.EARLY_TIMEOUTS if assumption.covered:
             return ""  # the cell has their number
     text = assumption.phrase or str(assumption)
-    return reworded(text).replace(" (see longest_stall=)", "")
+    return for_terminal(text).replace(" (see longest_stall=)", "")
 
 
 def cell(model: str, verdict: Verdict) -> str:

@@ -24,6 +24,7 @@ from conclave import (
     when,
     within,
 )
+from conclave.base.text import Context, Phrase
 from conclave.command.main import main
 from conclave.command.show_scope import notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, verdicts_text
@@ -170,7 +171,8 @@ def test_a_proof_with_drift_names_its_resolution(capsys):
 
 
 def test_a_lower_bound_is_not_called_the_worst_case():
-    failover = Failover(5, explanation="no leader from crash(i=0) on, for 5 (stand)", trace=object())
+    explanation = Phrase("no leader from the start on", {Context.TERMINAL: "worst case after the start"})
+    failover = Failover(5, explanation=explanation, trace=object())
     for is_exact in (True, False):
         proof = Verdict("recovery", Outcome.HOLDS, "", "explorer", failover=replace(failover, is_exact=is_exact))
         assert ("worst case" in verdicts_text(Run(MODEL, "m", {}, (proof,)))) == is_exact

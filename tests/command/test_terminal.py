@@ -44,3 +44,16 @@ def test_count_messages_is_bounds(capsys: pytest.CaptureFixture[str]) -> None:
         main(["run", "chang-roberts", "n=2", option, "--json"])
         counts.append(json.loads(capsys.readouterr().out)["bounds"])
     assert counts[0] == counts[1]
+
+
+def test_the_users_own_words_are_not_reworded(tmp_path, capsys):
+    file = tmp_path / "own.py"
+    file.write_text(
+        "from conclave import Model, Param, rule\n"
+        "class Own(Model):\n"
+        "    rounds = Param(1, 'rounds in outages without a tie')\n"
+        "    @rule\n"
+        "    def wait(self): pass\n"
+    )
+    main(["list", str(file)])
+    assert "rounds in outages without a tie" in capsys.readouterr().out

@@ -21,7 +21,7 @@ from conclave.semantics.compiler.reuse import kept_systems
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.covering import is_lifted
-from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, cutoff_while
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
@@ -51,7 +51,7 @@ def _of_sizes(found: Run, proof: Verdict) -> Iterator[Cutoff]:
             capacity = min(links.capacity for links in model.networks.values() if links.duplicates)
             yield Cutoff(CutoffKind.SIZE, f"with duplicates only while a link of capacity {capacity} has room")
         elif limit.kind in (LimitKind.CAPACITY, LimitKind.OPEN_SIZE) and not is_lifted(limit, proof, found.verdicts):
-            yield Cutoff(CutoffKind.SIZE, f"while {join_with_and(_sizes(model)) or 'each capacity'} has room")
+            yield cutoff_while(CutoffKind.SIZE, f"{join_with_and(_sizes(model)) or 'each capacity'} has room")
 
 
 def _sizes(model: Model) -> list[str]:

@@ -125,11 +125,9 @@ def _revised(verdict: Verdict, evidence: Evidence) -> Verdict:
         case Weaker(verdict.property, answers, reason) if verdict.outcome is Outcome.UNKNOWN:
             return replace(verdict, weaker=answers, reason=reason)
         case LookedBeyond(proved=proved) if verdict.property in proved and verdict.is_proof:
-            scope = verdict.scope.replace(verdict.extent.horizon_suffix, "")
-            return replace(verdict, is_proved_beyond=True, scope=scope)
+            return verdict.as_proved_beyond()
         case Figure(failover) if verdict.failover is not None:
             return replace(verdict, failover=failover)
         case Limit() if evidence not in verdict.limits:
-            extent = replace(verdict.extent, limits=(*verdict.limits, evidence))
-            return replace(verdict, extent=extent, scope=f"{verdict.scope}, {evidence.text}")
+            return verdict.with_limit(evidence)
     return verdict

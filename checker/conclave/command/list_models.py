@@ -101,7 +101,7 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
 
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
-    from conclave.command.terminal import reworded
+    from conclave.command.terminal import for_terminal
     from conclave.language.parameter_text import parse_parameters
     from conclave.semantics.traces.trace_text import printable
 
@@ -119,7 +119,7 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     # The model's own parameters come first.
     for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):
         if parameter["name"] not in refused:
-            doc = printable(reworded(parameter["doc"]))
+            doc = printable(for_terminal(parameter["doc"]))
             print(f"  {parameter['name']}={parameter['default']}  {doc} ({parameter['takes']})")
 
     if refused:  # other parameters may give them an effect

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stopwatch import activity, recording_activities
+from conclave.base.text import Context, Phrase, Text
 from conclave.checking.asking.log import recording
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
@@ -293,7 +294,8 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         if translation_error(request.model) is not None:
             return result
 
-    hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"
+    purpose = Phrase("this can be asked for every n", {Context.TERMINAL: "to prove it for every n"})
+    hint = Text(purpose, f": --engine every-n --property {shlex.quote(names[0])}")
     return replace(result, notes=(*result.notes, hint))
 
 

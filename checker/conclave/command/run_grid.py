@@ -18,7 +18,7 @@ from conclave.command.as_json import cutoffs_as_list, run_as_dict
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.progress import ProgressCounter, load_kernels
 from conclave.command.reports.output import output_formats
-from conclave.command.terminal import colorize, reworded, wrap_text
+from conclave.command.terminal import colorize, for_terminal, wrap_text
 from conclave.command.write_reports import announce_report, write_file
 from conclave.language.model import Model
 from conclave.regression.suites.check_suites import SuiteOptions
@@ -92,11 +92,11 @@ def _check(args: argparse.Namespace, model: type[Model], grid: Grid, options: di
 
 def _table(grid: Grid) -> Iterator[str]:
     margin = max(map(len, grid.rows))
-    width = max(map(len, [*grid.columns, *(reworded(cell.text) for cell in grid.cells.values())]))
+    width = max(map(len, [*grid.columns, *(for_terminal(cell.text) for cell in grid.cells.values())]))
     if any(grid.columns):
         yield "  ".join(["", " " * margin, *(heading.ljust(width) for heading in grid.columns)]).rstrip()
     for label, cells in grid.rows.items():
-        texts = (_padded(reworded(cell.text), cell.outcome, width) for cell in cells)
+        texts = (_padded(for_terminal(cell.text), cell.outcome, width) for cell in cells)
         yield "  ".join(["", label.ljust(margin), *texts]).rstrip()
 
 
@@ -138,7 +138,7 @@ def _assumed(cells: list[Cell]) -> Iterator[str]:
     """Assumptions that differ only in their numbers share a line."""
     proofs = {cell.label: [v for v in cell.run.verdicts if v.is_proof] for cell in cells if cell.run is not None}
     phrases = {
-        label: [reworded(a.phrase) for v in own for a in v.assumptions if a.phrase] for label, own in proofs.items()
+        label: [for_terminal(a.phrase) for v in own for a in v.assumptions if a.phrase] for label, own in proofs.items()
     }
     forms = {phrase: re.sub(r" \d[\d.]*\b", " …", phrase) for own in phrases.values() for phrase in own}
     counts = Counter(forms.values())

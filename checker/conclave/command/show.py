@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from conclave.base.numerals import format_count, plural
 from conclave.command.show_scope import join_lines, notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, summary_line, verdicts_text
-from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
+from conclave.command.terminal import colorize, fits_terminal, for_terminal, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
@@ -121,7 +121,7 @@ def _failover_text(result: Run, everything: bool) -> str:
     if failover is None or failover.trace is None or not (everything or failover.time is None):
         return ""
     run = _format_trace(result.verdict("recovery"), failover.trace, everything, diagram=True)
-    return f"the longest time without a leader: {reworded(str(failover))}{PARAGRAPH}{run}"
+    return f"the longest time without a leader: {for_terminal(failover.text)}{PARAGRAPH}{run}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:

@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from conclave.base.deadline import Deadline
+from conclave.base.text import Text
 from conclave.command.progress import StatusLine
 from conclave.command.show_scope import join_lines, joined, named_lines, phrases_by_subject
 from conclave.command.show_verdicts import warning_text
-from conclave.command.terminal import colorize, labeled, reworded, terminal_width, wrap_text
+from conclave.command.terminal import colorize, for_terminal, labeled, terminal_width, wrap_text
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
-from conclave.semantics.results.outage import WITHOUT_TIES
+from conclave.semantics.results.outage import Failover
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import printable
 
@@ -60,24 +61,26 @@ class FaultDisplay:
         return terminal_width() - len(self._columns("", "", "")) - 4 >= _MIN_RESULT_WIDTH
 
     def _row_text(self, row: FaultRow) -> str:
-        time, without_ties, _ = str(row.outage or "").partition(f" {WITHOUT_TIES}")
+        if isinstance(row.outage, Failover):
+            time, without_ties = row.outage.length, row.outage.caveat
+        else:
+            time, without_ties = str(row.outage or ""), ""
         names = self._columns(row.fault, row.switch_text, time)
         vacuous = [name for name in row.vacuous if name in MAIN_PROPERTIES]
         caveat = f" {describe_cutoffs(row.bounded_by)}" if row.bounded_by else ""  # the assumptions follow the table
         caveat += f"; {', '.join(vacuous)} only vacuously" if vacuous else ""
-        result = printable(reworded(row.describe(caveat)))
+        result = printable(for_terminal(row.describe(caveat)))
         if row.outcome is Outcome.HOLDS and not all(name in row.checked for name in MAIN_PROPERTIES):
             result += f" (checked: {printable(row.checked_text)})"
 
-        # The lines are wrapped before they get colors, whose codes take no room.
+        sign = colorize(row.sign, row.outcome)
         if self._has_columns():
-            result += f"; the time applies{reworded(without_ties)}" if without_ties else ""
-            text = wrap_text(result, f"  {row.sign} {names}", len(names) + 4)
+            result += f"; the time applies{for_terminal(without_ties)}" if without_ties else ""
+            text = wrap_text(result, f"  {sign} {names}", len(names) + 4)
         else:
             names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
-            result += reworded(f"; {_OUTAGE}: {row.outage}") if row.outage else ""
-            text = wrap_text(f"{names}: {result}", f"  {row.sign} ", _INDENT)
-        text = text.replace(row.sign, colorize(row.sign, row.outcome), 1)
+            result += for_terminal(Text(f"; {_OUTAGE}: ", time, without_ties)) if row.outage else ""
+            text = wrap_text(f"{names}: {result}", f"  {sign} ", _INDENT)
 
         if row.violations:  # a command is never wrapped, so that it can be copied
             text += f"\n{' ' * _INDENT}{printable(row.command)}"
@@ -111,7 +114,7 @@ def _limits(table: FaultTable) -> Iterator[str]:
     rows = list(filter(_claims_something, table.rows))
     covered = {row.fault: row.covered for row in rows}
     # An unfinished row may not have got to naming its assumptions, so it is no exception to those of the others.
-    assumed = {row.fault: [*map(reworded, row.assumed)] for row in rows if row.assumed or not row.undecided}
+    assumed = {row.fault: [*map(for_terminal, row.assumed)] for row in rows if row.assumed or not row.undecided}
     for label, by_row in (("covered", covered), ("assumed", assumed)):
         yield labeled(label, *map(printable, named_lines(phrases_by_subject(by_row), list(by_row))))
 

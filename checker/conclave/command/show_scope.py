@@ -4,13 +4,13 @@ Each verdict contributes phrases, which come from its ``extent`` and its ``assum
 not about all verdicts of its block, it names those that it is about.
 """
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from conclave.base.numerals import plural
+from conclave.base.text import Context, render
 from conclave.command.show_verdicts import is_shipped
-from conclave.command.terminal import ON_TIME, labeled, reworded
-from conclave.semantics.results.assumptions import COMMON_START, AssumptionKind
+from conclave.command.terminal import for_terminal, labeled
+from conclave.semantics.results.assumptions import COMMON_START, ON_TIME, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
@@ -50,7 +50,7 @@ def notes_text(result: Run, verbose: bool = False) -> str:
     notes = [note for note in result.remarks if not isinstance(note, AssumptionNote | TimeNote)]
     if result.failover is not None:
         notes.remove(result.failover.note)
-    lines = [reworded(note) for note in notes if verbose or not isinstance(note, details)]
+    lines = [for_terminal(note) for note in notes if verbose or not isinstance(note, details)]
     if unclaimed := unclaimed_among(type(result.model), [verdict.property for verdict in result.verdicts]):
         lines.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
     return labeled("note", *dict.fromkeys(lines))
@@ -119,9 +119,9 @@ def _assumptions(verdict: Verdict, is_literal: bool) -> list[str]:
         return phrases
 
     delays = next((one.text for one in verdict.assumptions if one.kind is AssumptionKind.LATENCY), "")
-    phrases = [reworded(phrase) for phrase in phrases if phrase != delays]
-    if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):  # its own line has the length
-        delays = re.sub(r"stalls for up to \S+ \(.+?\)", "may stall", delays)
+    phrases = [for_terminal(phrase) for phrase in phrases if phrase != delays]
+    if any(cutoff.kind is CutoffKind.STALL for cutoff in verdict.bounded_by):
+        delays = render(delays, Context.STALL_STATED)
     timing = [delays, *(phrase for phrase in (ON_TIME, COMMON_START.text) if phrase in phrases)]
     return ["; ".join(filter(None, timing)), *(phrase for phrase in phrases if phrase not in timing)]
 

@@ -15,6 +15,7 @@ from textwrap import indent
 from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
+from conclave.base.text import join_clauses
 from conclave.checking.saved.saved_run import has_counterexample
 from conclave.checking.shrinking.simplification import simplify_traces
 from conclave.command.as_json import run_as_dict, verdict_as_dict
@@ -111,11 +112,11 @@ class SuiteTable:
         if failed:
             self._print_failures(failed, rest)
         elif wrong := sum(not comparison.as_expected for comparison in comparisons):
-            print(colorize(f"{plural(wrong, 'comparison')} not as expected", Outcome.VIOLATED) + rest)
+            print(join_clauses(colorize(f"{plural(wrong, 'comparison')} not as expected", Outcome.VIOLATED), rest))
         elif all(r.as_expected for r in results):
-            print(colorize("all as expected", Outcome.HOLDS) + rest)
+            print(join_clauses(colorize("all as expected", Outcome.HOLDS), rest))
         elif rest:
-            print(rest.removeprefix("; "))
+            print(rest)
 
     def _print_warnings(self, results: Sequence[SuiteResult]) -> None:
         warnings = sorted_warnings(warning for r in results for warning in r.warnings)
@@ -126,7 +127,7 @@ class SuiteTable:
                 print(warning_text(warning))
 
     def _print_failures(self, failed: Sequence[SuiteResult], rest: str) -> None:
-        print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED) + rest)
+        print(join_clauses(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED), rest))
         for result in failed:
             print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
             if result.run is not None:
@@ -201,7 +202,7 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
 
 
 def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
-    """Count all that the outcome is not about: "; skipped: 2 large configurations (add --large); excused: ..."."""
+    """Count all that the outcome is not about: "skipped: 2 large configurations (add --large); excused: ..."."""
     entries = [entry for result in results for entry in result.ledger]
     statuses = Counter(entry.status for entry in entries)
     runs = sum(entry.topic is Topic.REPLAY for entry in entries)
@@ -223,7 +224,7 @@ def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str
         parts.append(f"not covered by the suite: {plural(verdicts, 'verdict')}")
     if assumptions := {entry.actual for entry in unrecorded if entry.topic is Topic.LIMITS}:
         parts.append(f"not recorded: {plural(len(assumptions), 'assumption')}")
-    return "".join(f"; {part}" for part in parts)
+    return join_clauses(*parts)
 
 
 def _show_unrecorded(results: Sequence[SuiteResult], is_recording: bool) -> None:

@@ -6,7 +6,8 @@ from collections import Counter
 from collections.abc import Collection
 
 from conclave.base.numerals import plural
-from conclave.command.terminal import colorize, labeled, reworded, wrap_text
+from conclave.base.text import Context, Text, render
+from conclave.command.terminal import colorize, for_terminal, labeled, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.cutoffs import describe_cutoffs
@@ -73,14 +74,14 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
         if verdict.weaker:
             status += f"; {describe_weaker(verdict.weaker, describe_delays(result.model))}"
         if verdict.reason not in below or verdict.outcome is not Outcome.UNKNOWN:
-            status += _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict)
+            status = Text(status, _proof_text(verdict, verbose) if verdict.is_proof else _finding_text(verdict))
         if is_shipped(result):
-            status = status.replace(" (see is_rightful)", "")
+            status = render(status, Context.SHIPPED_MODEL)
         lines.append(
             wrap_text(status, f"  {colorize(verdict.sign, verdict.outcome)} {verdict.property:<{width}}  ", width + 6)
         )
         if (failover := verdict.failover) is not None and verdict.is_proof:
-            note = reworded(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
+            note = for_terminal(failover.note) if failover.is_exact else failover.note  # a lower bound is no worst case
             lines.append(wrap_text(note, " " * (width + 6), width + 6))
     for name in result.unchecked:
         status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
@@ -90,8 +91,10 @@ def verdicts_text(result: Run, asked: Collection[str] = (), verbose: bool = Fals
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
 
     if below:
-        reasons = [f"{', '.join(names)}: {reason}" if len(below) > 1 else reason for reason, names in below.items()]
-        lines += ["", labeled("unknown", *map(reworded, reasons))]
+        reasons = [
+            Text(", ".join(names), ": ", reason) if len(below) > 1 else reason for reason, names in below.items()
+        ]
+        lines += ["", labeled("unknown", *map(for_terminal, reasons))]
     return "\n".join(lines)
 
 
@@ -131,15 +134,15 @@ def _proof_text(proof: Verdict, verbose: bool) -> str:
     """Return the words after "holds"."""
     text = " with probability 1" if proof.is_almost_sure else ""
     if proof.excludes_ties:
-        text += reworded(f" {WITHOUT_TIES}")
+        text += for_terminal(WITHOUT_TIES)
     if proof.bounded_by:
         text += f"{',' if text else ''} {describe_cutoffs(proof.bounded_by)}"
     if proof.reason and (verbose or not proof.is_beside_explorer):
-        text += f": {reworded(proof.reason)}"
+        text += f": {for_terminal(proof.reason)}"
     if proof.vacuous:
-        text += f", but vacuously: {proof.vacuous}"
+        text = Text(text, ", but vacuously: ", proof.vacuous)
     if proof.failover is not None:
-        text += reworded(f"; longest time without a leader: {proof.failover}")
+        text = Text(text, "; longest time without a leader: ", for_terminal(proof.failover.text))
     return text
 
 
@@ -151,7 +154,7 @@ def _finding_text(verdict: Verdict) -> str:
         return f"{nodes}: reached in {format_length(trace) if len(trace) else 'an initial state'}"
     if trace is not None and verdict.outcome is Outcome.VIOLATED:
         return nodes + (f" in {format_length(trace)}" if len(trace) else _empty_trace_text(verdict))
-    return f"{nodes}: {reworded(verdict.reason)}" if verdict.reason else nodes
+    return f"{nodes}: {for_terminal(verdict.reason)}" if verdict.reason else nodes
 
 
 def _empty_trace_text(verdict: Verdict) -> str:

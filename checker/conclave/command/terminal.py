@@ -5,39 +5,20 @@ import re
 import shutil
 import sys
 
+from conclave.base.text import Context, render
 from conclave.semantics.results.verdict import Outcome
 
 PIPED_WIDTH = 120
 _MARGIN = 9
-
-ON_TIME = "timeouts expire on time"
 
 _WORD = r"(\s*)((?<=: )conclave [^;,\n]+$|\S+(?:(?<=\d) (?:\d{3}|s)\b\S*)*)"
 """A gap, and what stays on one line: a command at the end, so that it can be copied, a word, "98 598" or "2 s"."""
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 
-_REWORDINGS = {
-    r"^not checked \((.*)\): (.*)": r"not checked: \2 (\1)",
-    r"^this can be asked for every n:": "to prove it for every n:",
-    r"every step keeps the set of (?:all|the) (.+? reachable states?), in a diagram of [\d\s]+ nodes?": (
-        r"inductive invariant: the \1"
-    ),
-    r"half of a node hangs in a run while its other half goes on": "one thread of a node hangs in a run",
-    r" in outages without a tie": ", unless nodes time out together",
-    r"an outage cannot avoid ties": "nodes cannot avoid timing out together",
-    r"^ties of .+ stop eventually": "nodes do not time out together forever",
-    r"^timers keep their durations; the resolution of time is \S+": ON_TIME,
-    r"^the time without a leader counts from .+ fault; (--all)": r"\1",
-    r"^no leader from (.+) on, for \S+ \((.+)\);": r"worst case after \1: \2;",
-}
-"""Texts that ``--json`` and suites keep as released, since programs may match them, and their wording for people."""
 
-
-def reworded(text: str) -> str:
-    for pattern, replacement in _REWORDINGS.items():
-        text = re.sub(pattern, replacement, text)
-    return text
+def for_terminal(text: str) -> str:
+    return render(text, Context.TERMINAL)
 
 
 def terminal_width() -> int:

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
+from conclave.base.text import join_clauses
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
@@ -15,6 +16,17 @@ from conclave.semantics.traces.starved_timeouts import describe_starvation
 NO_STALLS = "add slow_links=0, which stops checking late messages"
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
+
+
+class Remedies(str):
+    """The alternative ways to go on, as a part of a reason."""
+
+    options: tuple[str, ...]
+
+    def __new__(cls, *options: str) -> "Remedies":
+        remedies = super().__new__(cls, ", or ".join(options))
+        remedies.options = options
+        return remedies
 
 
 def remedy_for(cause: Cause) -> str:
@@ -35,13 +47,10 @@ def ran_out_of_memory(result: Run) -> bool:
     return any(verdict.cause is Cause.MEMORY for verdict in result.verdicts)
 
 
-def stop_with_remedy(cause: Cause, problem: object, alternative: str = "") -> Stop:
+def stop_with_remedy(cause: Cause, problem: object, *alternatives: str) -> Stop:
     if cause is Cause.UNSUPPORTED:  # more time would not help, and the message has its own remedy
         return Stop(cause, str(problem))
-    reason = f"{problem}; {remedy_for(cause)}"
-    if alternative:
-        reason += f", or {alternative}"
-    return Stop(cause, reason)
+    return Stop(cause, join_clauses(str(problem), Remedies(remedy_for(cause), *alternatives)))
 
 
 def out_of_time(deadline: Deadline) -> Stop:

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.base.text import Text
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import as_search, follow_up, with_sizes_of
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
@@ -184,7 +185,7 @@ class _Search:
         found = search(self._explore, replace(self._request_for(question, request, names), max_states=None))
         yield from self._take(question, found)
         for verdict in (found.verdict(name) for name in names if self._covered.get(name) != least):
-            reason = f"no answer with {plural(least, 'early timeout')}: {verdict.reason}"
+            reason = Text(f"no answer with {plural(least, 'early timeout')}: ", verdict.reason)
             yield Doubt([verdict.property], Stop(verdict.cause or Cause.INCONCLUSIVE, reason))
 
     def _worthwhile(

@@ -9,6 +9,7 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.text import Text
 from conclave.checking import budgets
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Carries, Doubt, Evidence, Guarded, Vacuous, if_cut_short
@@ -44,7 +45,7 @@ def second_opinion(check: Check) -> Iterator[Evidence]:
             for proof in proofs:
                 explored = found.verdict(proof.property)
                 if has_ties and explored.cause is not None and not explored.is_final:
-                    reason = f"it holds if ties stop, which only all states show: {explored.reason}"
+                    reason = Text("it holds if ties stop, which only all states show: ", explored.reason)
                     yield Doubt([proof.property], Stop(explored.cause, reason, Safeguard.LASTING_TIES))
                 yield from _opinion(proof, explored)
 

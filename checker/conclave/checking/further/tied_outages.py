@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact
+from conclave.base.text import Text
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Answer, Assumed, Carries, Doubt, Evidence, if_cut_short
 from conclave.language.timeouts.expansion import with_endless_ties
@@ -62,5 +63,5 @@ def known_figure(result: Run) -> Failover | None:
 
 
 def _doubt(reason: str, cause: Cause | None = None) -> Doubt:
-    text = f"no violation {WITHOUT_TIES}, but the others are open: {reason}"
+    text = Text("no violation", WITHOUT_TIES, ", but the others are open: ", reason)
     return Doubt([TIME_LIMIT], Stop(cause or Cause.INCONCLUSIVE, text, Safeguard.TIED_OUTAGES))

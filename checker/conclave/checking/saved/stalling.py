@@ -4,6 +4,7 @@ from dataclasses import replace
 from math import ceil
 
 from conclave.base.exact import Time
+from conclave.base.text import join_sentences
 from conclave.checking.questions import longest_stall
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import TIME, SavedRun, SavedStep, save, saved_step
@@ -30,7 +31,7 @@ def replay_as_stall(model: Model, found: Run, violation: Verdict) -> Verdict | N
         return None
 
     length = _length_of_stall(verdict.trace)
-    reason = f"{verdict.reason.removesuffix('.')}. This run needs a stall of {length}."
+    reason = join_sentences(verdict.reason, f"This run needs a stall of {length}.")
     return replace(verdict, engine=violation.engine, reason=reason, widening=ceil(length / longest_stall(model)) or 1)
 
 

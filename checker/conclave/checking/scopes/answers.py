@@ -6,9 +6,11 @@ other answer only accompanies an *unknown*.
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from conclave.base.deadline import Cause
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER
+from conclave.base.text import map_parts
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
 from conclave.checking.decision import has_run
 from conclave.checking.evidence import Answer, Carries, CoveredBy, Evidence, Weaker, Widened
 from conclave.checking.scopes.sequence import EasierScope, is_within
@@ -95,15 +97,17 @@ class Answers:
         for verdict in unknown:
             answers = self.weaker.get(verdict.property, [])
             strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
-            reason = verdict.reason if tried is None else _with_tried_remedy(verdict.reason, tried)
+            reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
             yield Weaker(verdict.property, strongest, reason)
 
 
-def _with_tried_remedy(reason: str, tried: WeakerAnswer) -> str:
-    """Replace the general remedies in ``reason`` by the parameters that are known to have an answer."""
-    if SLOW_LINKS in tried.parameters and SMALLER in reason:
-        reason = reason.replace(f"{NO_STALLS}, or ", "")
-    return reason.replace(SMALLER, f"give {tried.assignments}, which has an answer")
+def _with_tried_remedy(tried: WeakerAnswer, part: str) -> str:
+    """Give the parameters that are known to have an answer, if this part of a reason has the general remedies."""
+    if not isinstance(part, Remedies) or SMALLER not in part.options:
+        return part
+    general = {SMALLER, NO_STALLS} if SLOW_LINKS in tried.parameters else {SMALLER}
+    others = (option for option in part.options if option not in general)
+    return Remedies(*others, f"give {tried.assignments}, which has an answer")
 
 
 def describe_answers(title: str, verdicts: Sequence[Verdict]) -> str:

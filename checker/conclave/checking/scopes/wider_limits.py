@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.text import Text
 from conclave.checking.asking.follow_up import Ask, budget_for_widening, follow_up
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check
@@ -120,7 +121,7 @@ class _Widening:
             return Doubt([name], stop)
         known = self._first.verdict(name).bounded_by
         so_far = f"no violation {describe_cutoffs(known)}, but " if known else ""
-        reason = f"{so_far}no answer with limits {self._request.wider} times as wide: {stop.reason}"
+        reason = Text(f"{so_far}no answer with limits {self._request.wider} times as wide: ", stop.reason)
         return Doubt([name], Stop(stop.cause, reason))
 
     # One stage.

@@ -12,7 +12,8 @@ from random import Random
 from typing import TYPE_CHECKING
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER
+from conclave.base.text import Text
+from conclave.checking.asking.unknown import NO_STALLS, SMALLER, Remedies
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.model import Model, RuleAction, State
@@ -109,20 +110,17 @@ def _format_steps(steps: Iterable[object]) -> str:
     return f"{plural(len(names), 'step')} (the last {_LAST_STEPS} are {', '.join(names[-_LAST_STEPS:])})"
 
 
-def advice_on(exploration: Exploration, more: str = "") -> str:
+def advice_on(exploration: Exploration, *more: str) -> str:
     """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
     model = exploration.model
     system = exploration.system
-    if more:
-        more = f"{more}, or "
-
     if not Traits.of(model).has_editable_rules:
-        return more + SMALLER
+        return Remedies(*more, SMALLER)
     if _has_slow_links(model):
-        more += f"{NO_STALLS}, or "
+        more = (*more, NO_STALLS)
     search = exploration.sample_search
     if search is None or search.depth < 3:
-        return more + SMALLER
+        return Remedies(*more, SMALLER)
 
     starts = [0, *accumulate(search.level_sizes)]
     size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
@@ -133,7 +131,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
         return [system.decode(exploration.native.unpack(search.state(number))) for number in numbers]
 
     states = [state for third in (1, 2, 3) for state in sample(search.depth * third // 3)]
-    return f"{most_varied(model, states)}; {more}{SMALLER}"
+    return Text(most_varied(model, states), "; ", Remedies(*more, SMALLER))
 
 
 def most_varied(model: Model, states: Sequence[State], ignored: Collection[str] = ()) -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from conclave.base.numerals import plural
+from conclave.base.text import Context, Phrase, Text, join_clauses
 from conclave.checking.asking.search import Check
 from conclave.checking.evidence import Assumed, Evidence
 from conclave.language.faults.clocks import Clocks
@@ -12,7 +13,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, has_unstated_budget
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_OUTAGE, LONGEST_STALL, SLOW_LINKS, outage_limit
 from conclave.language.timeouts.timing import Timing, timing_of
-from conclave.semantics.results.assumptions import Assumption, AssumptionKind
+from conclave.semantics.results.assumptions import ON_TIME, Assumption, AssumptionKind
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Run, Verdict
@@ -38,7 +39,7 @@ def timing_assumptions(model: Model, checked: int, is_linear: bool) -> Iterator[
     yield from _assumptions_on_clock(model, clock)
     if checked == 0 and clock.has_durations:
         text = f"timers keep their durations; the resolution of time is {clock.resolution}"
-        yield Assumption(early, covered=0, text=text)
+        yield Assumption(early, covered=0, text=Phrase(text, {Context.TERMINAL: ON_TIME}))
     elif checked == 0:
         yield Assumption(early, covered=0, text=RELIES_ON_TIMING, condition="no early timeout")
     elif checked != UNLIMITED:
@@ -75,9 +76,10 @@ def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[
     if has_any_stall:
         text += ", except on a slow link, which stalls for any time"
     elif slow_links:
-        text += f", except on a slow link, which stalls for up to {stall} (see {LONGEST_STALL}=)"
+        stalls = Phrase(f"stalls for up to {stall} (see {LONGEST_STALL}=)", {Context.STALL_STATED: "may stall"})
+        text = Text(text, ", except on a slow link, which ", stalls)
     if clock.pauses:
-        text += f"; a node is paused or hung for up to {stall}"
+        text = join_clauses(text, f"a node is paused or hung for up to {stall}")
 
     yield Assumption(AssumptionKind.LATENCY, covered=latency, text=text)
     if slow_links != UNLIMITED:
@@ -89,7 +91,8 @@ def assumptions_on_links(model: Model, has_any_stall: bool = False) -> Iterator[
 
 def _assumptions_on_ties(model: Model) -> Iterator[Assumption]:
     if random := timing_of(model).random_timeouts(model.rules):
-        text = f"ties of {join_with_and(random)} stop eventually"
+        plain = "nodes do not time out together forever"
+        text = Phrase(f"ties of {join_with_and(random)} stop eventually", {Context.TERMINAL: plain})
         for name in random:
             yield Assumption(AssumptionKind.TIES_STOP, name, text=text, condition="finitely many ties")
 

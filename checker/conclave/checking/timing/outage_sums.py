@@ -2,7 +2,8 @@
 
 from dataclasses import replace
 
-from conclave.checking.timing.sums import Chains, Wait, continued, format_sum, moment_of, total
+from conclave.base.text import Context, Phrase
+from conclave.checking.timing.sums import Chains, Wait, continued, format_sum, format_terms, moment_of, total
 from conclave.language.model import State
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -19,7 +20,10 @@ def explained(failover: Failover) -> Failover:
     beginning, waits = _last_outage(failover.trace)
     if not waits or total(waits) != failover.time:  # the horizon or a tie has ended the count
         return failover
-    return replace(failover, explanation=f"no leader from {beginning} on, for {format_sum(waits)}")
+    explanation = f"no leader from {beginning} on, for {format_sum(waits)}"
+    if terms := format_terms(waits):
+        explanation = Phrase(explanation, {Context.TERMINAL: f"worst case after {beginning}: {terms}"})
+    return replace(failover, explanation=explanation)
 
 
 def describe_outage(trace: Trace) -> str:

@@ -52,11 +52,16 @@ def total(waits: Sequence[Wait]) -> Time:
 
 def format_sum(waits: Sequence[Wait]) -> str:
     """Such as "25 (latency 5 + 2 × retry 10)", or "10 (retry)"."""
-    counts = Counter(f"{one.name} {one.length}" for one in waits if one.length)
-    terms = " + ".join(term if count == 1 else f"{count} × {term}" for term, count in counts.items())
-    if counts.total() == 1:
-        terms = terms.rpartition(" ")[0]
+    terms = format_terms(waits)
     return f"{total(waits)} ({terms})" if terms else "0"
+
+
+def format_terms(waits: Sequence[Wait]) -> str:
+    lasting = [one for one in waits if one.length]
+    if len(lasting) == 1:
+        return lasting[0].name
+    counts = Counter(f"{one.name} {one.length}" for one in lasting)
+    return " + ".join(term if count == 1 else f"{count} × {term}" for term, count in counts.items())
 
 
 def moment_of(interpreter: Interpreter, state: State) -> Moment:

@@ -23,6 +23,7 @@ import numpy as np
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
+from conclave.base.text import Text, join_clauses
 from conclave.checking.verdicts.failed_rounds import cut_after_failed_rounds
 from conclave.engines.counterexamples.confirm import atom_function
 from conclave.engines.liveness.ctl import exists_until
@@ -64,7 +65,7 @@ from conclave.semantics.results.election_properties import describe_standard_goa
 from conclave.semantics.results.last_tick import ends_at_last_tick
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import NO_FAULTS, describe_faults
-from conclave.semantics.results.verdict import Stop, Verdict
+from conclave.semantics.results.verdict import SEE_RUN, Stop, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace, with_waits
 
@@ -84,6 +85,8 @@ MAX_WEAK_CANDIDATES = 12
 WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
 
+_SEE_OR_WIDEN = Text(SEE_RUN, ", or widen the bounds if they are too narrow")
+
 
 def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
     """Return ``verdict``, or "unknown" with a trace to a candidate that cannot be cleared."""
@@ -102,10 +105,8 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
         goals = describe_standard_goal(type(trace.model), verdict.property) or _describe_goals(obligation.goals)
         cut_rules = " and ".join(candidates.cut_rules_from(state))
-        reason = (
-            f"{when}, no run reaches {goals} before the horizon, although there is room for "
-            f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
-        )
+        problem = f"{when}, no run reaches {goals} before the horizon, although there is room for {cut_rules}"
+        reason = join_clauses(problem, _SEE_OR_WIDEN)
 
         is_constant = probe.wide.is_lifted and all(number.owner is not None for number in probe.wide.numbers)
         is_weak = not candidates.by_attempts().every_rule[state]
@@ -135,7 +136,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
     which = (
         "every fair run without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else "every fair run"
     )
-    reason = f"{which} ends at the horizon, so nothing is known of what happens eventually; see this run"
+    reason = Text(f"{which} ends at the horizon, so nothing is known of what happens eventually; ", SEE_RUN)
     return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps), Safeguard.NO_FAIR_RUN)
 
 
@@ -157,7 +158,7 @@ def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation
             initial, steps, _ = runs.lasso(lasso)
             reason = "what has to last is lost again and again without a further fault, up to the last tick"
             return _unknown(
-                verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps), Safeguard.FLAPPING
+                verdict, Text(reason, "; ", SEE_RUN), replay(runs.exploration.model, initial, steps), Safeguard.FLAPPING
             )
     return verdict
 
@@ -203,7 +204,7 @@ def downgrade_if_rounds_fail(runs: RunGraph, formula: Formula, valuation: Valuat
     if lasso is None:
         return verdict
     trace = replay(runs.model, *runs.decode_path(lasso.initial, lasso.prefix))
-    reason = "rounds fail without a fault or a tie until a bound cuts them off, and may fail forever; see this run"
+    reason = Text("rounds fail without a fault or a tie until a bound cuts them off, and may fail forever; ", SEE_RUN)
     return _unknown(verdict, reason, trace, Safeguard.FAILED_ROUNDS)
 
 
@@ -230,9 +231,10 @@ def downgrade_if_doomed(
 
     trace = replay(runs.exploration.model, *runs.decode_path(lasso.initial, lasso.prefix))
     length = next(k for k, state in enumerate(lasso.states) if in_doubt[state])
-    reason = (
+    reason = join_clauses(
         f"after {plural(length, 'step')}, every fair run without a further fault ends at the horizon, so nothing is "
-        "known of what happens eventually; see this run, or widen the bounds if they are too narrow"
+        "known of what happens eventually",
+        _SEE_OR_WIDEN,
     )
     return _unknown(verdict, reason, trace, Safeguard.DOOMED)
 

@@ -11,7 +11,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
+from conclave.base.text import Text, join_clauses
+from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, Remedies, remedy_for, stop_with_remedy
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
 from conclave.language.model import Model
@@ -31,6 +32,7 @@ from conclave.semantics.results.scope_text import (
     early_timeouts_suffix,
 )
 from conclave.semantics.results.verdict import (
+    NO_VIOLATION,
     SEARCH_ON,
     STOPPED_AT_ERROR,
     Outcome,
@@ -181,7 +183,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
     if search.status is SearchStatus.MODEL_ERROR:
         return STOPPED_AT_ERROR
     if search.status is SearchStatus.DECIDED:
-        return Stop(Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; {SEARCH_ON}")
+        return Stop(Cause.NOT_NEEDED, Text(NO_VIOLATION, f" within {plural(search.depth, 'step')}; {SEARCH_ON}"))
 
     extent = (
         f"after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
@@ -198,14 +200,14 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
     if persistent is not None and persistent.disk_error:
         advice = advice_on(exploration, f"free some space, then {again}")
-        return Stop(Cause.DISK, f"disk error {extent}: {persistent.disk_error}; {advice}")
+        return Stop(Cause.DISK, join_clauses(f"disk error {extent}: {persistent.disk_error}", advice))
 
     if search.is_out_of_numbers:
-        return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; {advice_on(exploration)}")
+        return Stop(Cause.MEMORY, join_clauses(f"more states than can be numbered {extent}", advice_on(exploration)))
     if search.status is SearchStatus.OUT_OF_MEMORY:
         further = "add machines" if search.is_remote else "go on with --disk DIR"
         advice = advice_on(exploration, f"{remedy_for(Cause.MEMORY)}, {further}")
-        return Stop(Cause.MEMORY, f"out of memory {extent}; {advice}")
+        return Stop(Cause.MEMORY, join_clauses(f"out of memory {extent}", advice))
 
     if exploration.request.deadline.is_cancelled:
         # The default engine has cancelled the search. It keeps only the reason that the states will not fit.
@@ -213,13 +215,13 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         if report is None or report.will_fit:
             return Stop(Cause.NOT_NEEDED, f"the search ended {extent}")
         advice = advice_on(exploration, f"{SEARCH_ON}, with --disk DIR if need be")
-        return Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {advice}")
+        return Stop(Cause.MEMORY, join_clauses(WILL_NOT_FIT, advice))
 
     if cause is Cause.TIME:
-        return Stop(cause, f"out of time {extent}; {advice_on(exploration, again)}")
+        return Stop(cause, join_clauses(f"out of time {extent}", advice_on(exploration, again)))
     if exploration.request.max_states is not None and not exploration.interrupted:
         return Stop(Cause.NOT_NEEDED, f"the search reached its limit {extent}")
-    return Stop(cause, f"interrupted {extent}; {again}, or {SMALLER}")
+    return Stop(cause, join_clauses(f"interrupted {extent}", Remedies(again, SMALLER)))
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:

@@ -37,13 +37,12 @@ def grid_report(grid: Grid, remarks: Sequence[str]) -> str:
 
 
 def _table_cell(cell: Cell, cell_id: str) -> Markup:
-    failover = cell.text.removeprefix(cell.sign)
     links = (
         element("div", element("a", one.property, href=f"#{_section_id(cell_id, k)}"))
         for k, one in enumerate(cell.failures)
     )
     badge = outcome_badge(cell.outcome, href=f"#{cell_id}", sign=cell.sign)
-    return element("td", badge, failover, *links, data_evidence=cell_id)
+    return element("td", badge, cell.figure, *links, data_evidence=cell_id)
 
 
 def _section_id(cell_id: str, failure: int) -> str:

@@ -12,6 +12,7 @@ from itertools import groupby
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
+from conclave.base.text import join_clauses
 from conclave.command.reports.evidence import (
     evidence_body,
     evidence_page,
@@ -231,7 +232,7 @@ def suite_report(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     body = element(
         "main",
         element("h1", _TITLE),
-        paragraph(suite_summary(rows) + unchecked, "reason"),
+        paragraph(join_clauses(suite_summary(rows), unchecked), "reason"),
         warning_boxes(suite_warnings(rows)),
         _matrix(rows, properties, ids),
         _matrix_legend(rows),

@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import agreeing, plural
+from conclave.base.text import Text
 from conclave.engines.smt import sat
 from conclave.engines.smt.effort import Effort
 from conclave.engines.smt.enumeration import StateEnumerator, can_enumerate
@@ -19,7 +20,7 @@ from conclave.engines.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.engines.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
 from conclave.engines.smt.rounds import RoundUnrolling
 from conclave.engines.smt.shortening import minimize_run, shrink_run
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome
 
 MAX_ENUMERATED = 200_000
 
@@ -66,7 +67,7 @@ class BoundedSearch:
         except GaveUp as error:
             reason = str(error)
             if self._safe_depth >= 0:
-                reason += f", no violation within {plural(self._safe_depth, 'step')}"
+                reason = Text(reason, ", ", NO_VIOLATION, f" within {plural(self._safe_depth, 'step')}")
             return self._unknown(reason, error.cause)
 
     def _search(self, depth: int) -> SymbolicResult:
@@ -123,7 +124,7 @@ class BoundedSearch:
             result = self._enumerate(MAX_FINAL_ENUMERATED)
             if result:
                 return result
-        return self._unknown(f"no violation within {plural(depth, 'step')}")
+        return self._unknown(Text(NO_VIOLATION, f" within {plural(depth, 'step')}"))
 
     def _enumerate(self, max_states: int) -> SymbolicResult | None:
         """Enumerate the nearest states, and return a result if they decide the property."""

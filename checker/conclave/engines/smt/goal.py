@@ -9,6 +9,7 @@ import numpy as np
 import z3
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Text
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.numbers import Term
 from conclave.language.model import State
@@ -127,7 +128,7 @@ class SymbolicResult:
     def with_method(self, method: str) -> SymbolicResult:
         """Attribute the result to ``method``. For a proof, the method becomes part of the reason."""
         if self.outcome is Outcome.HOLDS:
-            return replace(self, reason=f"by {method}; {self.reason}")
+            return replace(self, reason=Text(f"by {method}; ", self.reason))
         return replace(self, method=method)
 
 

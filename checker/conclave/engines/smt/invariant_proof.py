@@ -16,6 +16,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
+from conclave.base.text import Context, Phrase
 from conclave.engines.smt.certificate import verify_inductive
 from conclave.engines.smt.encoding import Encoding
 from conclave.engines.smt.enumeration import StateEnumerator
@@ -44,8 +45,10 @@ def prove_by_enumeration(
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
 
-    members = agreeing(len(levels), "the only reachable state", f"all {plural(len(levels), 'reachable state')}")
-    reason = f"every step keeps the set of {members}, in a diagram of {plural(size, 'node')}"
+    states = agreeing(len(levels), "only reachable state", plural(len(levels), "reachable state"))
+    members = f"{agreeing(len(levels), 'the', 'all')} {states}"
+    released = f"every step keeps the set of {members}, in a diagram of {plural(size, 'node')}"
+    reason = Phrase(released, {Context.TERMINAL: f"inductive invariant: the {states}"})
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 

@@ -12,6 +12,7 @@ from itertools import count
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import plural
+from conclave.base.text import Text
 from conclave.engines.smt import sat
 from conclave.engines.smt.bmc import BoundedSearch
 from conclave.engines.smt.effort import INDUCTION, Effort
@@ -22,7 +23,7 @@ from conclave.engines.smt.k_induction import KInduction
 from conclave.engines.smt.limits import NO_LIMIT, Limits
 from conclave.engines.smt.rounds import RoundUnrolling
 from conclave.engines.smt.spacer import Spacer
-from conclave.semantics.results.verdict import Outcome
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome
 from conclave.semantics.transitions.system import Predicate
 
 ANY_DEPTH = 10**9
@@ -92,7 +93,7 @@ class Portfolio:
         except GaveUp as error:
             reason = str(error)
             if self._safe_depth is not None:
-                reason += f", no violation within {plural(self._safe_depth, 'step')}"
+                reason = Text(reason, ", ", NO_VIOLATION, f" within {plural(self._safe_depth, 'step')}")
             return proved or SymbolicResult(Outcome.UNKNOWN, reason, self._safe_depth, cause=error.cause)
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 

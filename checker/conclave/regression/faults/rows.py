@@ -14,6 +14,7 @@ from typing import Any, NoReturn
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.text import Text
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -195,9 +196,9 @@ class FaultRow:
         tested = [name for name in self.holding if name not in self.vacuous]
         holding = f"{_listed(tested)} {'holds' if len(tested) == 1 else 'hold'}{caveat}"
         if tested and not self.violations:
-            return f"{holding}; {_listed(self.undecided) or 'the rest'} {self.outcome.value}: {self.reason}"
+            return Text(f"{holding}; {_listed(self.undecided) or 'the rest'} {self.outcome.value}: ", self.reason)
         if not self.violations:
-            return f"{self.outcome.value}: {self.reason}"
+            return Text(f"{self.outcome.value}: ", self.reason)
 
         first, *others = (violation for violation in self.violations if violation.is_telling)
         parts = [first.text, *(violation.short_text for violation in others)]

@@ -16,6 +16,7 @@ from enum import Enum, auto
 from typing import Any
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Task
+from conclave.base.text import Text, join_clauses
 from conclave.base.worker import Worker
 from conclave.regression.faults.faults import Fault
 from conclave.regression.faults.job import RECORD, Report
@@ -227,7 +228,7 @@ class Trial:
     def why_unknown(self, stop: str) -> str:
         """Say what was tried. ``stop`` says why the jobs end early, if they do."""
         row = self.row
-        obstacles = "; ".join(filter(None, [row.reason, *self.losses]))
+        obstacles = join_clauses(row.reason, *self.losses)
         if not stop:
             return obstacles
 
@@ -242,7 +243,7 @@ class Trial:
             reason = f"{stop} before anything was checked"
         if self.outage is not None and self.outage.is_stalled:
             reason = f"{self.outage.symptom}; {reason}"
-        return f"{reason}. No proof: {obstacles}" if obstacles else reason
+        return Text(reason, ". No proof: ", obstacles) if obstacles else reason
 
 
 def _is_answer(row: FaultRow, has_ended: bool) -> bool:

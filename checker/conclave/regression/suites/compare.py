@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.text import Context, render
 from conclave.checking.saved.saved_run import read_saved_run
 from conclave.language.coordination import Coordination
 from conclave.language.election import Election, takes_turns
@@ -36,7 +37,6 @@ from conclave.semantics.results.contradictions import contradictions
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.election_properties import normalize_property_name, unclaimed_properties
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.verdict import Bound, Outcome, Run, Verdict
 
 NEEDS_WIDER_LIMITS = "one that needs wider limits"
@@ -167,7 +167,7 @@ def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:
         status = Status.MET if expected is Outcome.UNKNOWN else Status.DIFFERS
         return replace(entry, actual=f"neither a proof nor a counterexample ({verdict.reason})", status=status)
     if verdict.outcome is Outcome.UNKNOWN:
-        reason = verdict.reason.replace("see this run", "use conclave run to see the run")
+        reason = render(verdict.reason, Context.SUITE)
         return replace(entry, actual=f"{entry.actual} ({reason})", is_permanent=True)
     if entry.status is Status.DIFFERS and verdict.bounded_by:
         return replace(entry, actual=f"{entry.actual} {describe_cutoffs(verdict.bounded_by)}")
@@ -193,8 +193,9 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
         yield compared(Topic.SIZE, f"counterexample to {name}", expected, actual, name)
 
     if name == _RECOVERY and configuration.without_leader:
-        actual = str(verdict.failover or "nothing counted")
-        if configuration.may_predate("0.10.0") and actual == f"{configuration.without_leader} {WITHOUT_TIES}":
+        failover = verdict.failover
+        actual = str(failover or "nothing counted")
+        if configuration.may_predate("0.10.0") and failover and failover.length == configuration.without_leader:
             actual = configuration.without_leader  # no figure of these versions included a tie
         yield compared(Topic.COST, "longest time without a leader", configuration.without_leader, actual, name)
 

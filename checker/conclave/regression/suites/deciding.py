@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.text import Text
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
@@ -170,7 +171,7 @@ class _Decision:
         is_repeatable = engine != AUTO and deadline.remaining != 0 and not result.interrupted
         for verdict in result.verdicts:
             if is_unrefuted(verdict) and not is_repeatable:
-                self._take(verdict.as_unknown(Stop(Cause.TIME, f"stopped early: {verdict.reason}")), names)
+                self._take(verdict.as_unknown(Stop(Cause.TIME, Text("stopped early: ", verdict.reason))), names)
             else:
                 self._take(verdict, names)
 

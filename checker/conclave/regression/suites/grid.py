@@ -10,6 +10,7 @@ from pathlib import Path
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
+from conclave.base.text import Text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
 from conclave.regression.suites.evidence import skipped_properties
@@ -103,9 +104,13 @@ class Cell:
 
     @property
     def text(self) -> str:
-        """The sign of the outcome, and the longest time without a leader if there is one."""
+        return Text(self.sign, self.figure)
+
+    @property
+    def figure(self) -> str:
+        """What follows the sign: the longest time without a leader, if there is one."""
         failover = None if self.run is None else self.run.failover
-        return self.sign if failover is None else f"{self.sign} {failover}"
+        return "" if failover is None else Text(" ", failover.text)
 
 
 @dataclass

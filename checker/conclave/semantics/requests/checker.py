@@ -9,7 +9,7 @@ from conclave.language.data.lifted_bounds import ceilings_by_slot
 from conclave.language.model import Model
 from conclave.semantics.interpreter.subject import Facet
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, cutoff_while
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
@@ -33,7 +33,7 @@ class Checker(Facet):
             if ceilings and limit.kind is LimitKind.WITHIN and not limit.chosen:  # they replace each written bound
                 yield Cutoff(CutoffKind.WITHIN, f"up to {ceilings}")
             elif limit.is_horizon:
-                yield Cutoff(CutoffKind(limit.kind.value), f"while {limit.text}")
+                yield cutoff_while(CutoffKind(limit.kind.value), limit.text)
 
     def widened(self, found: Run, factor: int) -> Model | None:
         """Return the model with ``factor`` times the limits that have cut off steps in ``found``; None if none can be.

@@ -92,6 +92,7 @@ class Assumption:
         return self.text or self.stored
 
 
+ON_TIME = "timeouts expire on time"
 COMMON_START = Assumption(AssumptionKind.COMMON_START, text="all nodes start in the same instant")
 
 

@@ -1,8 +1,9 @@
 """The artificial limits of a proof, as its line states them. ``checking/cutoffs.py`` lists them."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
+from itertools import groupby
 
 
 class CutoffKind(Enum):
@@ -22,7 +23,6 @@ class CutoffKind(Enum):
 
 
 HORIZON_KINDS = frozenset({CutoffKind.WITHIN, CutoffKind.SPREAD, CutoffKind.LAST_TICK})
-_WHILE = "while "
 
 
 @dataclass(frozen=True)
@@ -30,10 +30,12 @@ class Cutoff:
     """A limit that belongs to the search and not to the question, and that may have cut off a step.
 
     text: the words after "holds", with the limit as a number in the user's terms: "for stalls up to 2110".
+    condition: what is true within the limit, if the text has the form of ``cutoff_while``.
     """
 
     kind: CutoffKind
     text: str
+    condition: str = field(default="", repr=False, compare=False)
 
     @property
     def can_be_widened(self) -> bool:
@@ -41,13 +43,17 @@ class Cutoff:
         return self.kind in HORIZON_KINDS or self.kind in (CutoffKind.STALL, CutoffKind.EARLY_TIMEOUTS)
 
 
+def cutoff_while(kind: CutoffKind, condition: str) -> Cutoff:
+    return Cutoff(kind, f"while {condition}", condition)
+
+
 def describe_cutoffs(cutoffs: Iterable[Cutoff]) -> str:
     """Return text such as "up to term 12, and for stalls up to 2110"."""
     phrases: list[str] = []
-    for text in (cutoff.text for cutoff in cutoffs):
-        if phrases and phrases[-1].startswith(_WHILE) and text.startswith(_WHILE):
-            phrases[-1] += f" and {text.removeprefix(_WHILE)}"
+    for are_conditions, group in groupby(cutoffs, lambda cutoff: bool(cutoff.condition)):
+        if are_conditions:
+            phrases.append(f"while {' and '.join(cutoff.condition for cutoff in group)}")
         else:
-            phrases.append(text)
+            phrases += (cutoff.text for cutoff in group)
     *others, last = phrases
     return f"{', '.join(others)}, and {last}" if others else last

@@ -2,8 +2,10 @@
 
 from pathlib import Path
 
+from conclave.base.text import Text
 
-class DetailNote(str):
+
+class DetailNote(Text):
     """How a result was found, which limits no verdict. The terminal shows it only with ``--verbose``."""
 
 
@@ -24,6 +26,10 @@ class TimeNote(str):
 
 class CertificateNote(str):
     path: Path
+
+
+def assumption_note(assumption: str) -> str:
+    return AssumptionNote(f"assumed: {assumption}")
 
 
 def time_note(seconds: float, *work: str) -> str:

@@ -6,13 +6,15 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from conclave.base.text import Context, Phrase, Text, join_clauses
 from conclave.semantics.traces.timeline import format_seconds
 from conclave.semantics.traces.trace import Trace
 
 NO_LIVE_LEADER = "no node leads in any live run"
 """The beginning of a note on programs."""
 TIME_LIMIT = "leader within"
-WITHOUT_TIES = "in outages without a tie"
+WITHOUT_TIES = Phrase(" in outages without a tie", {Context.TERMINAL: ", unless nodes time out together"})
+_FORCED_TIES = Phrase("an outage cannot avoid ties", {Context.TERMINAL: "nodes cannot avoid timing out together"})
 
 
 @dataclass(frozen=True)
@@ -83,17 +85,33 @@ class Failover:
     explanation: str = field(default="", compare=False)
 
     def __str__(self) -> str:
+        return self.length + self.caveat
+
+    @property
+    def text(self) -> str:
+        return Text(self.length, self.caveat)
+
+    @property
+    def length(self) -> str:
         if self.has_forced_ties:
-            return "not bounded, since an outage cannot avoid ties"
+            return Text("not bounded, since ", _FORCED_TIES)
         if self.time is None:
             return "unbounded"
-        text = str(self.time) if self.is_exact else f"at least {self.time}"
-        return f"{text} {WITHOUT_TIES}" if self.excludes_ties else text
+        return str(self.time) if self.is_exact else f"at least {self.time}"
+
+    @property
+    def caveat(self) -> str:
+        return WITHOUT_TIES if self.excludes_ties and self.time is not None else ""
 
     @property
     def note(self) -> str:
-        text = self.explanation or "the time without a leader counts from the start, or from the last leader or fault"
-        return text if self.trace is None or self.time is None else f"{text}; --all shows the run"
+        definition = "the time without a leader counts from the start, or from the last leader or fault"
+        if self.trace is None or self.time is None:
+            return self.explanation or definition
+        hint = "--all shows the run"
+        if self.explanation:
+            return join_clauses(self.explanation, hint)
+        return Phrase(f"{definition}; {hint}", {Context.TERMINAL: hint})
 
     def as_dict(self) -> dict[str, Any]:
         return {"time": self.time, "exact": self.is_exact} | ({"without_ties": True} if self.excludes_ties else {})

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from conclave.base.exact import exact
 from conclave.base.numerals import plural
+from conclave.base.text import Context, Phrase, Text
 from conclave.language.classes.overriding import suppressed_steps
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
@@ -87,7 +88,7 @@ class Extent:
     @property
     def horizon_suffix(self) -> str:
         """What the horizon adds to the text of a scope."""
-        return f", up to the horizon: {self.horizon}" if self.horizon else ""
+        return Phrase(f", up to the horizon: {self.horizon}", {Context.PROVED_BEYOND: ""}) if self.horizon else ""
 
     @property
     def restrictions(self) -> list[str]:
@@ -115,6 +116,7 @@ _FAULTS = {
     "cuts": ("lost connection", "lost connections"),
     "duplicates": ("duplicated message", "duplicated messages"),
 }
+_FAULTS_WITH_DURATIONS = _FAULTS | {"drift": ("unit of drift", "units of drift")}
 
 _OF_PROGRAMS = ("preemptions", "skew", "sigterms")
 """In a model, a parameter of such a name is the model's own."""
@@ -129,15 +131,11 @@ def describe_faults(model: Model) -> str:
 
 
 def _fault_phrases(model: Model) -> list[str]:
-    phrases = [_describe_budget(model.parameters[name], name) for name in effective_faults(model)]
-    if (
-        timing_of(model).has_durations
-        and (drift := _describe_budget(model.parameters.get("drift", 0), "drift")) in phrases
-    ):
-        phrases[phrases.index(drift)] = drift.replace("tick", "unit")  # those of the durations
+    nouns = _FAULTS_WITH_DURATIONS if timing_of(model).has_durations else _FAULTS
+    phrases = [_describe_budget(model.parameters[name], *nouns[name]) for name in effective_faults(model)]
     for party in model.declared_parties.values():
         for name in ("crashes", "restarts"):
-            phrase = _describe_budget(party_argument(party, name, model), name)
+            phrase = _describe_budget(party_argument(party, name, model), *nouns[name])
             if phrase:
                 phrases.append(f"{phrase} of {party.title}")
     phrases.append(_describe_early_timeouts(model))
@@ -215,8 +213,7 @@ def absent_faults(model: Model) -> list[str]:
     return [many for name, (_, many) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
 
 
-def _describe_budget(budget: int | Fraction, name: str) -> str:
-    singular, many = _FAULTS[name]
+def _describe_budget(budget: int | Fraction, singular: str, many: str) -> str:
     if budget == UNLIMITED:
         return f"any number of {many}"
     if not budget:
@@ -298,4 +295,4 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"
         parts += [plural(extent.states or 0, extent.unit), coverage]
     parts += [*extent.details, *extent.restrictions]
-    return ", ".join(parts) + extent.horizon_suffix
+    return Text(", ".join(parts), extent.horizon_suffix)

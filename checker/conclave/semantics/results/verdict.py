@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
+from conclave.base.text import Context, Phrase, Text, render
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.formulas.formula import Atom, Formula
@@ -35,7 +36,7 @@ from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, describe_cuto
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.limits import Limit, LimitKind, chosen_among
-from conclave.semantics.results.notes import AssumptionNote, DetailNote
+from conclave.semantics.results.notes import DetailNote, assumption_note
 from conclave.semantics.results.safeguards import TESTS_CHOSEN_BOUNDS, Safeguard, first_release_with
 from conclave.semantics.results.scope_text import Extent, Method, Setting, describe_scope, setting_of
 from conclave.semantics.traces.display_hooks import render_picture
@@ -207,14 +208,17 @@ class Verdict:
     @builtins.property
     def limit_qualifier(self) -> str:
         """The words that follow "holds" if runs are left out, such as " up to term 12"."""
+        return f" {self._limits_text}" if self._limits_text else ""
+
+    @builtins.property
+    def _limits_text(self) -> str:
         if not self.is_proof:
             return ""
-        text = " with probability 1" if self.is_almost_sure else ""
-        if self.bounded_by:
-            text += f" {describe_cutoffs(self.bounded_by)}"
+        limits = [describe_cutoffs(self.bounded_by)] if self.bounded_by else []
         if self.restrictions:
-            text += f"{',' if self.bounded_by else ''} in {' and '.join(self.restrictions)}"
-        return text
+            limits.append(f"in {' and '.join(self.restrictions)}")
+        probability = "with probability 1" if self.is_almost_sure else ""
+        return " ".join(filter(None, [probability, ", ".join(limits)]))
 
     @builtins.property
     def restrictions(self) -> list[str]:
@@ -239,7 +243,7 @@ class Verdict:
     @builtins.property
     def short_qualifier(self) -> str:
         """The same for a label without the word "holds", such as "up to term 12, vacuously"."""
-        return self.qualifier.removeprefix(",").strip().replace("but vacuously", "vacuously")
+        return ", ".join(filter(None, [self._limits_text, "vacuously" if self.vacuous else ""]))
 
     @builtins.property
     def has_witness(self) -> bool:
@@ -264,6 +268,13 @@ class Verdict:
     @builtins.property
     def lacked_resources(self) -> bool:
         return self.cause in (Cause.TIME, Cause.MEMORY, Cause.DISK)
+
+    def with_limit(self, limit: Limit) -> Verdict:
+        extent = replace(self.extent, limits=(*self.limits, limit))
+        return replace(self, extent=extent, scope=Text(self.scope, ", ", limit.text))
+
+    def as_proved_beyond(self) -> Verdict:
+        return replace(self, is_proved_beyond=True, scope=render(self.scope, Context.PROVED_BEYOND))
 
     def as_unknown(self, stop: Stop, *, keeps_trace: bool = True) -> Verdict:
         """Return this verdict as "unknown", for the reason in ``stop``.
@@ -293,7 +304,7 @@ class Verdict:
             is_proved_beyond=False,
             bounded_by=(),
             narrower=None,
-            scope=self.scope + (self.extent.horizon_suffix if self.is_proved_beyond else ""),
+            scope=Text(self.scope, self.extent.horizon_suffix if self.is_proved_beyond else ""),
         )
         if keeps_trace:
             return unknown
@@ -320,7 +331,7 @@ def _assuming(proof: Verdict, further: Iterable[Assumption]) -> Verdict:
 
 def with_preamble(unknown: Verdict, finding: str) -> Verdict:
     text = f"{finding}. No proof: "
-    return replace(unknown, reason=text + unknown.reason, preamble=text + unknown.preamble)
+    return replace(unknown, reason=Text(text, unknown.reason), preamble=text + unknown.preamble)
 
 
 def met_initially(verdict: Verdict, goal: Formula) -> Verdict:
@@ -334,6 +345,8 @@ def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) ->
     return replace(result, verdicts=tuple(verdicts))
 
 
+NO_VIOLATION = Phrase("no violation", {Context.WITNESS: "no witness"})
+SEE_RUN = Phrase("see this run", {Context.SUITE: "use conclave run to see the run"})
 SEARCH_ON = "add --exhaustive to search on"
 ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
 STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
@@ -393,7 +406,7 @@ class VerdictBuilder:
             return Outcome.VIOLATED, "no run reaches such a state"
         if outcome is Outcome.VIOLATED:
             outcome = Outcome.HOLDS
-        return outcome, reason.replace("no violation", "no witness")
+        return outcome, render(reason, Context.WITNESS)
 
     def model_error(
         self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = ""
@@ -570,7 +583,7 @@ class Run:
         verdicts = tuple(proof if verdict.property == proof.property else verdict for verdict in self.verdicts)
         texts = [one.text for verdict in verdicts for one in verdict.assumptions]
         outdated = {one.text for one in self.verdict(proof.property).assumptions}.difference(texts)
-        notes = tuple(note for note in self.notes if note.removeprefix("assumed: ") not in outdated)
+        notes = tuple(note for note in self.notes if note not in map(assumption_note, outdated))
         assumptions = tuple(text for text in self.assumptions if text not in outdated)
         return replace(self, verdicts=verdicts, notes=notes, assumptions=assumptions)._stating(texts)
 
@@ -583,7 +596,7 @@ class Run:
 
     def _stating(self, lines: Iterable[str]) -> Run:
         new = [line for line in dict.fromkeys(lines) if line and line not in self.assumptions]
-        notes = (*self.notes, *(AssumptionNote(f"assumed: {line}") for line in new))
+        notes = (*self.notes, *map(assumption_note, new))
         return replace(self, notes=notes, assumptions=(*self.assumptions, *new))
 
     @property
@@ -637,7 +650,8 @@ class Run:
         if self.sizes:
             remarks.append(DetailNote(f"sizes that suffice: {', '.join(self.sizes)}"))
         for reason, group in names.items():
-            note = f"not checked ({reason}): {', '.join(group)}"
+            listed = ", ".join(group)
+            note = Phrase(f"not checked ({reason}): {listed}", {Context.TERMINAL: f"not checked: {listed} ({reason})"})
             has_own_lines = all(name in self.unchecked for name in group)
             is_moot = group == ["no dead leader"] and self.model.parameters.get("crashes") == 0
             remarks.append(DetailNote(note) if has_own_lines or is_moot else note)

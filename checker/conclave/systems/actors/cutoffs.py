@@ -8,7 +8,7 @@ from typing import Any
 
 from conclave.base.numerals import plural
 from conclave.base.syntax import definition_of
-from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.semantics.results.cutoffs import Cutoff, CutoffKind, cutoff_while
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Verdict
 from conclave.systems.actors.actor import Actor, overrides
@@ -30,7 +30,7 @@ def horizon_cutoffs(model: ActorSystem, proof: Verdict, last_moment: str) -> Ite
     if kinds == {LimitKind.WITHIN} and not bounded and not model.room:  # the search could not tell
         bounded = {cls for cls in classes if overrides(cls, "is_within")}
     for cls in (cls for cls in dict.fromkeys(classes) if cls in bounded):
-        yield Cutoff(CutoffKind.WITHIN, f"while {_describe_bound(cls, behavior)}")
+        yield cutoff_while(CutoffKind.WITHIN, _describe_bound(cls, behavior))
 
     if LimitKind.LAST_TICK in kinds:
         yield Cutoff(CutoffKind.LAST_TICK, f"up to {last_moment}")

@@ -21,6 +21,7 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, cancel
 from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
+from conclave.base.text import Text
 from conclave.base.worker import wait_for_message
 from conclave.checking.asking.unknown import all_unknown
 from conclave.language.parameter_text import shown_parameters
@@ -36,6 +37,7 @@ from conclave.semantics.results.outage import NO_LIVE_LEADER, Outage
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import (
     ALL_DECIDED,
+    NO_VIOLATION,
     STOPPED_AT_ERROR,
     Outcome,
     Run,
@@ -104,7 +106,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     tally = simulation.tally
     note = time_note(request.deadline.elapsed, plural(tally.runs, "random run"), plural(tally.steps, "step"))
     states = (NO_MODEL_ERROR, *request.selection.states)
-    stop = Stop(Cause.INCONCLUSIVE, f"no violation in {tally}")
+    stop = Stop(Cause.INCONCLUSIVE, Text(NO_VIOLATION, f" in {tally}"))
     builder = verdicts.builder(tally)
     results = tuple(verdicts.found.get(prop.name, builder.unknown(prop, stop)) for prop in states)
     stop = Stop(Cause.UNSUPPORTED, f"--engine {SIMULATE} cannot check this property; use --engine {EXPLORER}")
@@ -359,7 +361,7 @@ class RunThenProve:
             unknown = with_preamble(unknown, f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s)")
         reason = unknown.reason
         if isinstance(self._runs.problem, GaveUp):
-            reason = f"{reason}; {self._runs.problem}"
+            reason = Text(reason, f"; {self._runs.problem}")
         if result.figures is None and tally.runs:  # the runs are all that there was
             runs = self._verdicts.builder(tally)
             return replace(unknown, reason=reason, scope=runs.scope, extent=runs.extent)

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Text, parts_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
@@ -18,7 +19,6 @@ LOCK_NOTE = (
     "leader never names another node, as with a lock: recovery means that some node leads again, "
     "and agreement that one leads. If all nodes have to know the leader, write announces = True"
 )
-_TINY_TICK = "A tick is only"
 _ROUND_TICKS = (1000, 500, 100, 50, 10)
 _MANY_TICKS = 50
 """A tick is tiny if the longest duration has so many."""
@@ -55,15 +55,19 @@ def withhold_if_in_doubt(result: Run) -> Run:
     return withheld(result, stop, lambda verdict: verdict.outcome is Outcome.HOLDS and not verdict.has_witness)
 
 
+class _TickAdvice(str):
+    """The part of a reason that blames a tiny tick."""
+
+
 def with_tiny_tick(result: Run, advice: str) -> Run:
     """Add the advice to each verdict that has run out of time or memory, unless it has some."""
     if not advice or result.model.parameters["tick_ms"]:
         return result
     verdicts = (
-        replace(verdict, reason=f"{verdict.reason}. {advice}")
+        replace(verdict, reason=Text(verdict.reason, ". ", _TickAdvice(advice)))
         if verdict.outcome is Outcome.UNKNOWN
         and verdict.cause in (Cause.TIME, Cause.MEMORY)
-        and _TINY_TICK not in verdict.reason
+        and not any(isinstance(part, _TickAdvice) for part in parts_of(verdict.reason))
         else verdict
         for verdict in result.verdicts
     )
@@ -109,4 +113,4 @@ def describe_tiny_tick(world: World) -> str:
     own = [place for place in stack if is_users(place.file)]
     lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]
     cause = f"a duration of {abs(culprit) / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
-    return f"{_TINY_TICK} {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"
+    return f"A tick is only {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"

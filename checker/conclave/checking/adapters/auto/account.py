@@ -4,6 +4,7 @@ import shlex
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Text
 from conclave.checking.adapters.auto.race import Entrant, Race
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -20,7 +21,7 @@ def with_next_step(result: Run, race: Race) -> Run:
 
     attempts = ", ".join([f"{EXPLORER} for {race.explorer.wall_seconds:.0f} s", *map(_describe_attempt, tried)])
     verdicts = [
-        replace(v, reason=f"{v.reason}. Tried: {attempts}") if v.property in names else v for v in result.verdicts
+        replace(v, reason=Text(v.reason, f". Tried: {attempts}")) if v.property in names else v for v in result.verdicts
     ]
 
     command = _most_promising_command(result, race, names)

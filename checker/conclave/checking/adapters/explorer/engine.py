@@ -150,8 +150,8 @@ class ExplorerEngine(Engine):
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
             text = f"out of memory before the search could begin: {problem}"
-            remedy = f"go on with --disk DIR, or {SMALLER}"
-            return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, remedy))
+            stop = stop_with_remedy(Cause.MEMORY, text, "go on with --disk DIR", SMALLER)
+            return all_unknown(request, self.name, stop)
 
         is_done = False
         try:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import REPORT_SECONDS, check_deadlines
 from conclave.base.numerals import format_count, plural
+from conclave.base.text import Text
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.random_walk import Walker
@@ -28,7 +29,7 @@ from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.notes import DetailNote, time_note
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
-from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.random_loops import refutable_by_one_run
 
 if TYPE_CHECKING:
@@ -88,7 +89,9 @@ class Simulation:
 
     def verdicts(self) -> Iterator[Verdict]:
         noun = "run" if self.runs == 1 else "runs"
-        reason = f"no violation in {format_count(self.runs)} random {noun} of up to {plural(self._max_steps, 'step')}"
+        reason = Text(
+            NO_VIOLATION, f" in {format_count(self.runs)} random {noun} of up to {plural(self._max_steps, 'step')}"
+        )
         for prop in (NO_MODEL_ERROR, *self._checked):
             if prop.name not in self.left_out:
                 yield self.violations.get(prop, self._builder.build(prop, Outcome.UNKNOWN, reason))

@@ -16,6 +16,7 @@ from pathlib import Path
 from conclave.base.deadline import Cause, GaveUp, OutOfTime
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.text import Text
 from conclave.checking.adapters.symbolic.query import SymbolicQuery, compile_query, state_properties, state_verdict
 from conclave.checking.adapters.symbolic.temporal import TemporalCheck
 from conclave.checking.asking.unknown import compilation_stopped
@@ -30,7 +31,7 @@ from conclave.engines.smt.solvers import session
 from conclave.language.properties import Property, TemporalProperty
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
 
 
 def check_in_stages(request: Request, engine: Engine, stages: Sequence[Stage], certificate: Path | None) -> Run:
@@ -152,5 +153,5 @@ def _out_of_time(request: Request, prop: Property | TemporalProperty, depth: int
     reason = str(OutOfTime.after(request.deadline))
     if depth is not None:
         searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
-        reason += f", no violation {searched} {plural(depth, 'step')}"
+        reason = Text(reason, ", ", NO_VIOLATION, f" {searched} {plural(depth, 'step')}")
     return Stop(Cause.TIME, reason)

@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import Cause
+from conclave.base.text import Text
 from conclave.checking.adapters.symbolic.finite_runs import ends_without_faults, final_state_predicate
 from conclave.checking.adapters.symbolic.query import SymbolicQuery
 from conclave.checking.verdicts.temporal import confirm_violation, formula_errors
@@ -117,7 +118,7 @@ class TemporalCheck:
         # "Holds" means that there is no loop at all, so it needs no such remark.
         if refutable is not self._formula and result.outcome is Outcome.UNKNOWN:
             remark = f"only --engine {EXPLORER} decides loops with random choices"
-            result = replace(result, reason=f"{result.reason}; {remark}")
+            result = replace(result, reason=Text(result.reason, f"; {remark}"))
         return self._answer(result, engines.system.horizon)
 
     def _answer(self, result: SymbolicResult, horizon: tuple[Limit, ...]) -> tuple[Verdict, SymbolicResult]:

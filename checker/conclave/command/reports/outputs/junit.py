@@ -35,7 +35,7 @@ def junit_xml(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     if unchecked:
         suite = ElementTree.SubElement(root, "testsuite", name="not checked", tests="1", skipped="1")
         case = ElementTree.SubElement(suite, "testcase", classname="not checked", name="not checked")
-        _add_text(case, "skipped", "", message=unchecked.removeprefix("; "))
+        _add_text(case, "skipped", "", message=unchecked)
 
     for name in ("tests", "failures", "errors"):
         root.set(name, str(sum(int(suite.get(name, 0)) for suite in root)))

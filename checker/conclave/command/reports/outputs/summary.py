@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 
 from conclave.base.numerals import plural
+from conclave.base.text import join_clauses
 from conclave.command.reports.output import (
     OutputFormat,
     SuiteRow,
@@ -25,7 +26,8 @@ def summary_markdown(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     """Return the summary: first the differences, each with a collapsed trace, then a table per model."""
     icon = "✅" if all(row.as_expected for row in rows) else "❌"
     warnings = [f"⚠️ **Warning:** {_escape(str(warning))}" for warning in suite_warnings(rows)]
-    parts = [f"## {icon} {suite_summary(rows)}{unchecked}", *warnings, *_differences(rows), *_verdict_tables(rows)]
+    heading = join_clauses(suite_summary(rows), unchecked)
+    parts = [f"## {icon} {heading}", *warnings, *_differences(rows), *_verdict_tables(rows)]
     return "\n\n".join(parts) + "\n"
 
 
