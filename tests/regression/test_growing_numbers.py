@@ -113,6 +113,27 @@ def test_a_change_beyond_the_bound_of_both_versions_is_not_the_same(cap: int, tm
     assert "agree for small numbers" in output
 
 
+LATE_DEBT = UNTIMED.replace("    round =", "    debt = Var(int)\n    round =").replace(
+    "+= 1", "+= 1\n        if self.round % 50_000 == 0: self.debt = -7"
+)
+
+
+@pytest.mark.parametrize(
+    ("old", "condition"), [(FALLING, "self.round > -10**12"), (LATE_DEBT, "self.debt > -5")], ids=["falling", "late"]
+)
+def test_a_change_below_the_compared_numbers_is_not_the_same(old: str, condition: str, tmp_path: Path) -> None:
+    status, output = diff(old, old.replace("return ", f"return {condition} and "), tmp_path)
+    assert status == 1
+    assert "the use of the number -" in output
+
+
+def test_same_names_the_sizes_that_need_not_suffice_beyond_a_bound(tmp_path: Path) -> None:
+    model = LATE_DEBT.replace("debt = Var(int)", "log = Fifo(bool)").replace("debt = -7", "log.append(True)")
+    status, output = diff(model, model, tmp_path)
+    assert status == 0
+    assert "agree for numbers from 0 to 17 179 869 183, with log capacity=" in output
+
+
 def test_a_change_that_no_verdict_shows_has_a_run(tmp_path: Path) -> None:
     silent = BEATS.replace("self.net.send", "if self.round[i] != 200: self.net.send")
     status, output = diff(BEATS, silent, tmp_path)

@@ -23,14 +23,28 @@ from conclave.base.numerals import plural
 from conclave.checking.questions import further_questions, uses_zones
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
-from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE, open_sizes, resized, size_overrides, with_large_sizes
+from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.language.data.sizes import (
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    open_sizes,
+    resized,
+    size_overrides,
+    with_large_sizes,
+)
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
 from conclave.regression.comparing.aimed_runs import parting_runs, random_disagreements
 from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree
 from conclave.regression.comparing.equivalence import EquivalenceProver
-from conclave.regression.comparing.growing_numbers import Version, has_growing_numbers, wide_ints, with_real_numbers
+from conclave.regression.comparing.growing_numbers import (
+    Version,
+    describe_compared,
+    has_growing_numbers,
+    wide_ints,
+    with_real_numbers,
+)
 from conclave.regression.comparing.lockstep import InterpretedVersion, Lockstep
 from conclave.regression.comparing.miter import CompiledVersion, Miter
 from conclave.regression.comparing.observations import StateObserver, ValueTable, temporal_titles
@@ -227,11 +241,11 @@ def _roomy(version: CompiledVersion) -> Model:
 class RuleDifferences(NamedTuple):
     """parts: what may differ, or "" for a proof.
 
-    int_size: if numbers grow forever, the proof covers those below this one.
+    scope: if numbers grow forever, the values that the proof covers.
     """
 
     parts: str
-    int_size: int | None = None
+    scope: str = ""
 
 
 def control_differences(*sides: Version) -> str:
@@ -257,20 +271,28 @@ def rule_differences(*sides: Version, is_wide: bool = True) -> RuleDifferences:
     searched = [request.model for request, _ in sides]
     if not has_growing_numbers(*searched):
         return RuleDifferences(_differing_parts(real, sizes))
+    is_bounded = any(map(chosen_bounds, searched))
     for wide in wide_ints(*searched) if is_wide else ():
         with suppress(ModelMistake, LongRange):  # a message, a table or a loop has no room for such numbers
-            first, second = (_constants_beyond(side, sizes | wide) for side in real)
+            first, second = (_constants_beyond(side, sizes | wide, is_bounded) for side in real)
             if first != second:
                 return RuleDifferences(f"the use of the number {min(first ^ second)}")
-            return RuleDifferences(_differing_parts(real, sizes | wide), wide[INT_SIZE])
-    return RuleDifferences(_differing_parts(real, sizes), sizes.get(INT_SIZE, INITIAL_SIZE))
+            return RuleDifferences(_differing_parts(real, sizes | wide), describe_compared(searched, sizes | wide))
+    return RuleDifferences(_differing_parts(real, sizes), describe_compared(searched, sizes))
 
 
-def _constants_beyond(side: Version, sizes: Mapping[str, int]) -> set[int]:
-    """Return the constants that no ``int`` reaches. A comparison with one leaves no trace in the expressions."""
+def _constants_beyond(side: Version, sizes: Mapping[str, int], is_bounded: bool) -> set[int]:
+    """Return the constants that no ``int`` reaches. A comparison with one leaves no trace in the expressions.
+
+    is_bounded: whether a search has ended at a chosen bound, beyond which a number may also fall further.
+    """
     terms = RecordingTerms()
     _compiled(side, sizes, terms)
-    return {constant for constant in terms.constants if constant > sizes[INT_SIZE]}
+    beyond = {constant for constant in terms.constants if constant > sizes[INT_SIZE]}
+    if is_bounded:
+        lowest = -sizes.get(NEGATIVE_INT_SIZE, 0)
+        beyond |= {lower.data for lower in terms.capped if lower.is_const and lower.data < lowest}
+    return beyond
 
 
 def _compiled(side: Version, sizes: Mapping[str, int], terms: Terms) -> CompiledVersion:

@@ -1,12 +1,21 @@
 """Copies of two versions whose ``int`` grows forever, so that no size of a search holds all of its values."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from conclave.base.numerals import format_count
 from conclave.checking.dispatch import dispatch
 from conclave.checking.sizes.growing_numbers import growing_numbers
 from conclave.language.data.lifted_bounds import CHOSEN_BOUND, FIRST_BOUND, SATURATED, chosen_bounds, is_saturated
-from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, resized, size_overrides
+from conclave.language.data.sizes import (
+    INITIAL_SIZE,
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    SIZES,
+    open_sizes,
+    resized,
+    size_overrides,
+)
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.regression.comparing.difference import EnterTree
@@ -43,6 +52,21 @@ def wide_ints(*searched: Model) -> Iterator[dict[str, int]]:
     for bits in _WIDE_BITS:
         if all(size <= 1 << bits for _, size in ends):
             yield dict.fromkeys([INT_SIZE, *dict(ends)], 1 << bits)
+
+
+def describe_compared(searched: Sequence[Model], sizes: Mapping[str, int]) -> str:
+    """Word what a comparison with these sizes covers. Beyond a chosen bound, any size of a search may be too small."""
+    end = sizes.get(INT_SIZE, INITIAL_SIZE)
+    if not any(map(chosen_bounds, searched)):
+        return f"numbers below {format_count(end)}"
+
+    numbers = f"numbers from {format_count(-sizes.get(NEGATIVE_INT_SIZE, 0))} to {format_count(end - 1)}"
+    capacities = ", ".join(
+        f"{size.name} {size.keyword}={sizes.get(size.name, value)}"
+        for size, value in open_sizes(searched[0]).items()
+        if size.keyword
+    )
+    return f"{numbers}, with {capacities}" if capacities else numbers
 
 
 def search_with_equal_bounds(*versions: Version) -> list[Run]:

@@ -19,7 +19,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.base.numerals import format_count, plural
+from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.questions import (
@@ -221,8 +221,7 @@ class _Comparison:
 
         wide = self._rule_differences(change, is_wide=True)
         if not wide.parts:
-            assert wide.int_size is not None
-            evidence = f"rules, properties and durations agree for numbers below {format_count(wide.int_size)}"
+            evidence = f"rules, properties and durations agree for {wide.scope}"
             return self._with_evidence(change, evidence, change.old)
 
         bounded = self._by_bounded_states(change, seconds)
