@@ -180,7 +180,7 @@ class EasierScopes:
 
     def _abandon(self, stop: Stop) -> None:
         self._stop = stop
-        self._search.abandon(stop.reason.partition(";")[0])
+        self._search.abandon(stop.problem)
 
     def _pause(self) -> None:
         for process in filter(None, (self._of_stalls, self._of_smaller)):

@@ -45,10 +45,10 @@ def prove_by_enumeration(
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
 
-    states = agreeing(len(levels), "only reachable state", plural(len(levels), "reachable state"))
-    members = f"{agreeing(len(levels), 'the', 'all')} {states}"
+    reachable = agreeing(len(levels), "only reachable state", plural(len(levels), "reachable state"))
+    members = f"{agreeing(len(levels), 'the', 'all')} {reachable}"
     released = f"every step keeps the set of {members}, in a diagram of {plural(size, 'node')}"
-    reason = Phrase(released, {Context.TERMINAL: f"inductive invariant: the {states}"})
+    reason = Phrase(released, {Context.TERMINAL: f"inductive invariant: the {reachable}"})
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 

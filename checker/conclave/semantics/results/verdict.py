@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
-from conclave.base.text import Context, Phrase, Text, render
+from conclave.base.text import Context, Phrase, Text, parts_of, render
 from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.formulas.formula import Atom, Formula
@@ -87,6 +87,11 @@ class Stop(NamedTuple):
     cause: Cause
     reason: str
     safeguard: Safeguard | None = None
+
+    @property
+    def problem(self) -> str:
+        """The first part of the reason, which ``stop_with_remedy`` keeps apart from the remedies."""
+        return parts_of(self.reason)[0]
 
 
 @dataclass(frozen=True, repr=False)

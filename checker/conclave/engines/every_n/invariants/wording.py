@@ -196,8 +196,11 @@ class Wording:
         return text if is_only else f"{text} on {network.title}"
 
     def copies(self, leaf: Leaf, keys: Sequence[Term]) -> str:
+        return f"the number of copies of {self.message_on_link(leaf, keys)}"
+
+    def message_on_link(self, leaf: Leaf, keys: Sequence[Term]) -> str:
         (source, target), message = self.split(leaf, keys)
-        return f"the number of copies of {self._message(leaf, message)} from {self.term(source)} to {self.term(target)}"
+        return f"{self._message(leaf, message)} from {self.term(source)} to {self.term(target)}"
 
     def majority(self, vote: str, may_vote: str) -> str:
         return f"{vote} for a majority of the nodes w{f' with {may_vote}' if may_vote else ''}"

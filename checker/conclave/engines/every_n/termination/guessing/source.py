@@ -46,7 +46,7 @@ class Sentences(Wording):
     def _messages(self, measure: Measure, entry: Term, conditions: Sequence[Term]) -> str:
         leaf = self.rules.leaves[name_of(entry)]
         source, target, *parts = entry.children()
-        text = self.copies(leaf, entry.children()).replace("the", "The", 1)
+        text = f"The number of copies of {self.message_on_link(leaf, entry.children())}"
         if len(parts) == len(measure.names) - measure.arity and not any(
             mentions(z3.And(conditions), part) for part in parts
         ):
