@@ -53,10 +53,10 @@ def pytest_configure(config: pytest.Config) -> None:
     # As if every file had changed since: no test is answered by what an earlier check has found.
     dependencies._STARTED_NS = 0
 
-    from conclave.checking.advice import advise
+    from conclave.checking import budgets
 
-    # What fits into a second depends on the machine. Tests of advice ask for the fixture `trials`.
-    advise.SECONDS = 0
+    # Trials would slow down every test with a violation. Tests of advice ask for the fixture `trials`.
+    budgets.TRIAL_WORK = budgets.TIMED_TRIAL_WORK = 0
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -104,5 +104,6 @@ def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
 def trials() -> Iterator[None]:
     """Let all trials of advice finish."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("conclave.checking.advice.advise.SECONDS", 600)
+        patch.setattr("conclave.checking.budgets.TRIAL_WORK", 600)
+        patch.setattr("conclave.checking.budgets.TIMED_TRIAL_WORK", 600)
         yield

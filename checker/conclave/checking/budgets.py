@@ -1,7 +1,15 @@
 """How much a check spends on what nobody has asked for. The race of ``auto`` has its own figures.
 
 Budgets count work, so that all machines print the same verdicts. Only those of the last section go by the clock.
+A name that ends in ``_WORK`` gives nominal seconds, for which ``base/work.py`` has the prices.
 """
+
+# Widening, and the search with a silent link. Each gets ``Request.widening_seconds`` nominal seconds.
+
+WIDENED_STATES_PER_SECOND = 40_000
+"""After a first search with more states for each second of the budget, four times the limits rarely fit into it."""
+STATES_PER_ZONE = 20
+"""A zone takes about as long as so many states."""
 
 # Further searches, in states.
 
@@ -76,9 +84,21 @@ LOOP_PROOF_STEPS = 6000
 FAIR_LOOP_STEPS = 60_000
 """The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
 
+# Trials of advice. With less, more advice comes untried, and guesses not at all.
+
+TRIAL_WORK = 0.9
+TIMED_TRIAL_WORK = 1.8
+"""For a model with durations, where an odd setting needs zones."""
+FULL_TRIALS = 2
+"""More trials share the work of so many."""
+TRIAL_STATES = 500_000
+"""Bounds the memory of a trial."""
+
 # Shrinking. With lower limits, more counterexamples keep a needless fault.
 
 SHRINKING_SEARCHES = 8
 SHRINKING_STATES = 200_000
 SHRINKING_STATES_OF_ACTORS = 5_000
 SHRINKING_RUNS = 1_000
+SHRINKING_WORK = 30.0
+"""For all these searches. It matters for actors with slow steps, and for models that compile slowly."""

@@ -5,6 +5,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import check
+from conclave.checking import budgets
 from conclave.checking.advice import advise, trials
 from conclave.command.main import main
 from tests.checking.hints.test_advice import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
@@ -64,7 +65,7 @@ def test_term_of_is_dropped_if_leaders_can_share_a_term(monkeypatch):
     run = explore(body)
     assert run.violated and not advice_on("term_of", run)
 
-    monkeypatch.setattr(advise, "SECONDS", 0)
+    monkeypatch.setattr(budgets, "TRIAL_WORK", 0)
     assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
 
 
@@ -75,7 +76,7 @@ def test_term_of_is_dropped_if_uniqueness_then_holds_vacuously(monkeypatch):
     assert explore(f"{body}    def term_of(self, i): return self.term[i]\n").verdict("uniqueness").vacuous
     assert not advice_on("term_of", explore(body))
 
-    monkeypatch.setattr(advise, "SECONDS", 0)
+    monkeypatch.setattr(budgets, "TRIAL_WORK", 0)
     assert advice_on("def term_of", explore(body)), "only the trial can have dropped it"
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ConclaveError
+from conclave.checking import budgets
 from conclave.checking.advice import remarks, settings, terms, timing
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.advice.trials import Trial, run_trials
@@ -14,12 +15,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-
-SECONDS = 0.9
-"""For all suggestions and trials. The rest of a second is for noticing the deadline, and ending the workers.
-
-Every check that gets advice may take this much longer. With less, more advice comes untried, and guesses not at all.
-"""
 
 _FOR_OWN_RULES = (
     timing.break_ties,
@@ -36,10 +31,15 @@ _MINOR = ("no dead leader", "agreement", "no stuck state", "no dead end")
 
 
 def advise(request: Request, result: Run) -> list[str]:
-    seconds = 2 * SECONDS if timing_of(result.model).has_durations else SECONDS  # an odd setting needs zones
-    deadline = Deadline(0 if result.interrupted else seconds)
+    work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
     trials = list(_trials(request, result))
-    run_trials(trials, deadline)
+    count = sum(trial.suggestion.change is not None for trial in trials)
+    for trial in trials:
+        trial.work = work * budgets.FULL_TRIALS / max(count, budgets.FULL_TRIALS)
+
+    if work and not result.interrupted:
+        remaining = request.deadline.remaining
+        run_trials(trials, Deadline(None if remaining is None else remaining + work))
     return [trial.advice for trial in trials if trial.advice]
 
 

@@ -13,7 +13,9 @@ from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, InternalError
+from conclave.base.work import Allowance, spending
 from conclave.base.worker import Worker, wait_for_message
+from conclave.checking import budgets
 from conclave.checking.advice.suggestion import Suggestion
 from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
@@ -26,8 +28,6 @@ from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
-_MAX_STATES = 500_000
-"""Bounds the memory of a trial. Its deadline mostly comes first, so no test depends on the value."""
 _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, AssumptionKind.PROMPT)
 """The parameters, ``random=True`` and ``prompt=True`` state these."""
 
@@ -40,6 +40,8 @@ class Trial:
     suggestion: Suggestion
     failed: list[Verdict]
     advice: str
+    work: float = 0.0
+    """Its own budget in nominal seconds, so that the number of cores does not decide which trials end."""
 
     def serve(self, channel: Channel) -> None:
         channel.send(self._tried())
@@ -47,8 +49,12 @@ class Trial:
     def _tried(self) -> str:
         suggestion = self.suggestion
         assert suggestion.change is not None
-        model = suggestion.change.bind(self._failing_model())
-        verdicts = self._check(model)
+        with spending(Allowance(self.work)) as deadline:
+            with interruptible(deadline):  # binding actors executes their code
+                model = suggestion.change.bind(self._failing_model())
+            verdicts = self._check(model, deadline)
+        if deadline.is_over:
+            return self.advice
         if not verdicts or any(verdict.vacuous for verdict in verdicts):
             return ""
         if holding := [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS]:
@@ -62,17 +68,18 @@ class Trial:
         others = tuple(item for trace in traces for item in _differences(model, trace.model).items())
         return Change(others).bind(model) if others else model
 
-    def _check(self, model: Model) -> list[Verdict]:
+    def _check(self, model: Model, deadline: Deadline) -> list[Verdict]:
         names = [verdict.property for verdict in self.failed]
         request = Request(
             model,
             properties=names,
             memory=self.request.memory,
+            deadline=deadline,
             threads=1,
             is_bounded=not any(verdict.beyond for verdict in self.failed),
             wider=max(verdict.widening for verdict in self.failed),
             widening_seconds=0,
-            max_states=_MAX_STATES,
+            max_states=budgets.TRIAL_STATES,
         )
         return [verdict for verdict in run_engine(request).verdicts if verdict.property in names]
 

@@ -44,15 +44,9 @@ def follow_up(request: Request, model: Model, names: Iterable[str], max_states: 
 
 def as_search(request: Request) -> Request:
     remaining = request.deadline.remaining
-    if remaining == 0:
+    if remaining == 0 or not request.deadline.has_grace:  # a new deadline would outlast a budget of work
         return request
     return replace(request, deadline=Deadline(None if remaining is None else SEARCH_SHARE * remaining))
-
-
-def budget_for_widening(request: Request) -> Deadline:
-    remaining = request.deadline.remaining
-    seconds = request.widening_seconds if remaining is None else min(request.widening_seconds, remaining)
-    return Deadline(seconds, has_grace=False)
 
 
 def as_sample(request: Request, runs: int = budgets.SAMPLED_RUNS) -> Request:

@@ -11,7 +11,8 @@ from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.asking.follow_up import budget_for_widening, follow_up, with_sizes_of
+from conclave.base.work import Allowance, spending
+from conclave.checking.asking.follow_up import follow_up, with_sizes_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.evidence import Answer, Carries, CutShort, Evidence
 from conclave.language.election import Election
@@ -26,14 +27,14 @@ from conclave.semantics.results.verdict import Run
 def start_silent_link(check: Check) -> None:
     with suppress(ModelMistake, UsageError):
         if question := _question(check):
-            check.background.start_search(question, partial(search, check.ask))
+            check.background.start_search(question, partial(_search_within_budget, check))
 
 
 def silent_link(check: Check) -> Iterator[Evidence]:
     try:
         with suppress(ModelMistake, UsageError):  # a model need not accept these parameters
             if question := _question(check):
-                yield from _refutations(check, check.background.search(question, partial(search, check.ask)))
+                yield from _refutations(check, check.background.search(question, partial(_search_within_budget, check)))
     except GaveUp as problem:
         yield CutShort(problem.cause is Cause.INTERRUPT)
 
@@ -53,8 +54,12 @@ def _question(check: Check) -> Request | None:
 
     given = {name: model.parameters[name] for name in model.__given__}
     silent = type(model)(**given | {"cut_links": 1, SLOW_LINKS: 0})
-    question = follow_up(request, with_sizes_of(check.result.model, silent), names)
-    return replace(question, deadline=budget_for_widening(request))
+    return follow_up(request, with_sizes_of(check.result.model, silent), names)
+
+
+def _search_within_budget(check: Check, question: Request, engine: str) -> Run:
+    with spending(Allowance(check.request.widening_seconds), question.deadline.remaining) as deadline:
+        return search(check.ask, replace(question, deadline=deadline), engine)
 
 
 def _refutations(check: Check, found: Run) -> Iterator[Evidence]:

@@ -12,7 +12,9 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
-from conclave.checking.asking.follow_up import Ask, budget_for_widening, follow_up
+from conclave.base.work import Allowance, spending
+from conclave.checking import budgets
+from conclave.checking.asking.follow_up import Ask, follow_up
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check
 from conclave.checking.asking.unknown import all_unknown, remedy_for, stop_with_remedy
@@ -37,11 +39,6 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
-_STATES_PER_SECOND = 40_000
-"""After a first search with more states for each second of the budget, four times the limits rarely end in time."""
-_STATES_PER_ZONE = 20
-"""A zone takes about as long as so many states."""
-
 
 def wider_limits(check: Check, run_check: Ask) -> Iterator[Evidence]:
     """``run_check`` takes a request to its final verdicts."""
@@ -62,26 +59,27 @@ class _Widening:
         result = self._first
         if request.is_bounded or result.interrupted or result.lacked_resources:
             return
-        if _cost(result) > _STATES_PER_SECOND * request.widening_seconds:
+        if _cost(result) > budgets.WIDENED_STATES_PER_SECOND * request.widening_seconds:
             return
 
-        budget = budget_for_widening(request)
+        allowance = Allowance(request.widening_seconds)
         names = [verdict.property for verdict in result.verdicts if self._is_open(verdict)]
         stage_seconds = 0.0
         for factor in FACTORS:
-            remaining = budget.remaining
-            is_hopeless = remaining is not None and remaining <= stage_seconds  # each stage takes longer than the last
+            # Each stage takes more work than the last.
+            is_hopeless = allowance.remaining <= stage_seconds or request.deadline.is_over
             if request.selection.names.isdisjoint(names) or is_hopeless:
                 return
-            started = budget.elapsed
-            found = self._stage(factor, names, budget)
-            stage_seconds = budget.elapsed - started
+            spent_before = allowance.spent
+            with spending(allowance, request.deadline.remaining) as deadline:
+                found = self._stage(factor, names, deadline)
+            stage_seconds = allowance.spent - spent_before
             if found is None:
                 return
 
             evidence = [*self._refutations(found, names, factor)]
             evidence += self._wider_proofs(result, found, names, factor)
-            if found.interrupted or request.deadline.remaining == 0:
+            if found.interrupted or request.deadline.is_over:
                 evidence.append(CutShort(found.interrupted))
             yield from evidence
             result = decide(result, evidence)
@@ -157,7 +155,7 @@ class _Widening:
         return None
 
     def _wider_subject(self, factor: int, deadline: Deadline) -> Iterable[Model]:
-        """Binding actors or programs executes their code, so it counts against the time."""
+        """Binding actors or programs executes their code, so it counts against the budget."""
         with suppress(ModelMistake, UsageError), time_limit(deadline), interruptible(deadline):
             return filter(None, [Checker.of(self._first.model).widened(self._first, factor)])
         return ()
@@ -262,4 +260,4 @@ def _reductions_of(budget: Budget) -> Budget:
 def _cost(found: Run) -> int:
     """Return the number of states that take as long as a search."""
     figures = found.figures
-    return 0 if figures is None else figures.states * (_STATES_PER_ZONE if figures.has_zones else 1)
+    return 0 if figures is None else figures.states * (budgets.STATES_PER_ZONE if figures.has_zones else 1)

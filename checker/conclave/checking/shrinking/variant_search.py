@@ -6,6 +6,7 @@ from contextlib import suppress
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
+from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.dispatch import dispatch
 from conclave.checking.shrinking.changes import Change
@@ -18,8 +19,6 @@ from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Verdict
 
 _MEMORY = 256 << 20
-_MAX_SECONDS = 30.0
-"""The counts above bound the work. This limit is for actors with slow steps, and for models that compile slowly."""
 
 
 class VariantSearch:
@@ -27,7 +26,8 @@ class VariantSearch:
 
     def __init__(self, model: Model, names: Sequence[str], seconds: float) -> None:
         self.model = model
-        self.deadline = Deadline(min(seconds, _MAX_SECONDS))
+        self.deadline = Deadline(seconds)
+        self._allowance = Allowance(budgets.SHRINKING_WORK)
         self._names = names
         self._is_compiled = Traits.of(model).has_compiled_steps
         self._is_large = False
@@ -48,24 +48,28 @@ class VariantSearch:
 
     def _ask(self, variant: Change, engine: str, name: str) -> Verdict | None:
         key = variant, engine
-        has_time = not self.deadline.is_over and not self.deadline.is_interrupted
+        has_time = not self.deadline.is_over and not self.deadline.is_interrupted and not self._allowance.is_spent()
         if key not in self._results and len(self._results) < budgets.SHRINKING_SEARCHES and has_time:
             self._results[key] = self._search(variant, engine)
         return next((verdict for verdict in self._results.get(key, ()) if verdict.property == name), None)
 
     def _search(self, variant: Change, engine: str) -> Sequence[Verdict]:
-        with suppress(ConclaveError, GaveUp), interruptible(self.deadline):  # a model need not accept the variant
+        with (
+            suppress(ConclaveError, GaveUp),  # a model need not accept the variant
+            interruptible(self.deadline),
+            spending(self._allowance, self.deadline.remaining) as deadline,
+        ):
             request = Request(
                 variant.bind(self.model),
                 properties=self._names,
                 memory=min(default_memory(), _MEMORY),
-                deadline=self.deadline,
+                deadline=deadline,
                 threads=1,
                 options={RUNS.name: budgets.SHRINKING_RUNS} if engine == SIMULATE else {},
                 is_bounded=True,
                 max_states=budgets.SHRINKING_STATES if self._is_compiled else budgets.SHRINKING_STATES_OF_ACTORS,
             )
             result = call_on_large_stack(lambda: dispatch(request, engine))
-            self.deadline.is_interrupted |= result.interrupted and self.deadline.is_ctrl_c()
+            self.deadline.is_interrupted |= result.interrupted and deadline.is_ctrl_c()
             return result.verdicts
         return ()

@@ -8,6 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.stopwatch import AUDIT, activity
+from conclave.base.work import unmetered
 from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
 from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
@@ -31,6 +32,7 @@ _GOLDEN_SECTION = 0.618
 
 
 @activity(AUDIT)
+@unmetered()
 def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
 
@@ -75,6 +77,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
 
 @activity(AUDIT)
+@unmetered()
 def audit_atoms(exploration: Exploration) -> None:
     """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
     if isinstance(exploration.native, NativeSystem) and Traits.of(exploration.model).has_compiled_steps:

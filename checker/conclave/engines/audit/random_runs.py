@@ -7,6 +7,7 @@ from itertools import islice
 from random import Random
 
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.work import unmetered
 from conclave.engines.audit.comparison import StateComparison, time_budget, value_of
 from conclave.engines.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.language.data.sizes import Overflow, with_large_sizes
@@ -44,6 +45,7 @@ class RandomRunAudit:
         self._properties = properties
         self._contradictions: dict[str, Callable[[], AuditError]] | None = None
 
+    @unmetered()
     def confirm(self, names: Iterable[str], seconds_so_far: float) -> None:
         """Raise ``AuditError`` if a run contradicts the compiled model, or one of the properties with these names.
 

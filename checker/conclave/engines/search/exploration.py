@@ -3,6 +3,7 @@
 Start with ``explore``. It turns a ``Request`` into machine code and a ``SearchProblem``, and chooses a driver: a search
 in memory, one that may restart under symmetry, or one that uses a disk or a cluster. The search then runs in short
 slices. Between them, Python reports progress and violations, watches the deadline, and swaps in optimized code.
+A slice ends by the clock, or at a *milestone*, which counts transitions. What may change a verdict happens only there.
 
 The resulting ``Exploration`` decodes state numbers to states and traces. It is also returned if the search stops early,
 so a caller must check ``is_complete`` before it concludes that a property holds.
@@ -21,6 +22,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import cancel_alarm, interruptible
 from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
+from conclave.base.work import is_work_spent
 from conclave.engines.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
@@ -66,6 +68,9 @@ _PROMISING_SECONDS = 60.0
 # The limits of ``Exploration.sample_search``.
 _SAMPLE_BYTES = 32 << 20
 _SAMPLE_TRANSITIONS = 200_000
+
+_COST_OF_GAPS = 6
+"""A step takes longer with saturated gaps, and each old message adds a gap."""
 
 _MIN_TRANSITIONS = 1_000_000
 """A smaller search costs little. It goes on after all properties are violated, and invites no reduction."""
@@ -231,7 +236,7 @@ def explore(
     meter: Meter | None = None,
     tabled: ExecutableSystem | None = None,
     initial: Sequence[CellState] | None = None,
-    on_slice: Callable[[Exploration], None] | None = None,
+    on_milestone: Callable[[Exploration], None] | None = None,
 ) -> Exploration:
     """Explore all states of a model, or as many as memory, the deadline and Ctrl-C allow.
 
@@ -244,7 +249,7 @@ def explore(
     meter: counts the work of the compiler.
     tabled: the interpreter's table, which is searched in place of the compiled model; see ``tabled.py``.
     initial: the states to start from, in place of those of the model.
-    on_slice: called between the slices of the search. It may raise to end it.
+    on_milestone: called at the milestones of the search. It may raise to end it.
 
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
@@ -284,8 +289,9 @@ def explore(
         assert compiled is not None and footprints is not None
         driver = persistent = persistence.begin(request, properties, compiled, problem, footprints, decided_after)
     else:
+        words = transition_words(native)
         new_search = partial(
-            MemorySearch, problem, request.memory, decided_after, request.threads, footprints, for_graph
+            MemorySearch, problem, request.memory, decided_after, request.threads, footprints, for_graph, words
         )
         if may_reduce and compiled:
             driver = SymmetryReduction(request, compiled, problem, new_search, decided_after, for_graph)
@@ -298,7 +304,7 @@ def explore(
     started = time.perf_counter()
     optimizer = BackgroundCompile(compiled, driver, request.budget, request.has_company) if compiled else None
     try:
-        _run_in_slices(exploration, driver, monitor, optimizer, started, on_slice)
+        _run_in_slices(exploration, driver, monitor, optimizer, started, on_milestone)
     except KeyboardInterrupt:
         exploration.interrupted = request.deadline.is_ctrl_c()
     finally:
@@ -329,6 +335,11 @@ def compile_for_search(
             system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
     keep_system(system)
     return system if request.gaps is None else replace(system, gaps=request.gaps)
+
+
+def transition_words(native: ExecutableSystem) -> int:
+    """Return the work of a transition, in words of successors."""
+    return native.words * (1 if native.system.gaps is None else _COST_OF_GAPS)
 
 
 def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:
@@ -378,7 +389,7 @@ def _run_in_slices(
     monitor: _Monitor,
     optimizer: BackgroundCompile | None,
     started: float,
-    on_slice: Callable[[Exploration], None] | None,
+    on_milestone: Callable[[Exploration], None] | None,
 ) -> None:
     """Advance the search until it ends or reaches a limit of the request. Python runs only between the slices."""
     request = exploration.request
@@ -396,18 +407,25 @@ def _run_in_slices(
             optimizer.poll(now - started)
         if request.on_progress is not None:
             request.on_progress(progress)
-        if on_slice is not None:
-            on_slice(exploration)
+        if on_milestone is not None and not search.is_between_milestones:
+            on_milestone(exploration)
         request.deadline.attend()
 
         slice_start = time.perf_counter()
-        has_too_many_states = request.max_states is not None and search.states > request.max_states
-        if exploration.is_out_of_time or has_too_many_states:
+        if _has_reached_limit(request, search):
             break
 
-    if on_slice is not None and driver.current.status is SearchStatus.DONE:
+    if on_milestone is not None and driver.current.status is SearchStatus.DONE:
         exploration.search = driver.current
-        on_slice(exploration)  # what it decides by the work done must not depend on where the last slice ends
+        on_milestone(exploration)  # what it decides by the work done must not depend on where the last slice ends
+
+
+def _has_reached_limit(request: Request, search: Search) -> bool:
+    """Return whether the search has to stop. Between milestones, only a time limit stops it."""
+    is_over = request.deadline.is_over
+    if search.is_between_milestones:
+        return is_over and not is_work_spent()
+    return is_over or (request.max_states is not None and search.states > request.max_states)
 
 
 class _Monitor:
@@ -472,4 +490,4 @@ class _Monitor:
             self._reduction_pays_off = reduction_pays_off(exploration.compiled, exploration.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach
-        return replace(progress, is_promising=is_promising)
+        return replace(progress, is_promising=is_promising, is_between_milestones=search.is_between_milestones)

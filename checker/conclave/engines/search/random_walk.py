@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.work import RANDOM_STEP, spend
 from conclave.engines.search.memory.kernels_check import check_state
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import RuleKind
@@ -267,4 +268,5 @@ class Walker:
             end = min(self._steps, end + _SLICE)
             outcome = _kernels().continue_walk(self._walk, end)
             if outcome != _PAUSED or end == self._steps or self.violations.first.max() >= 0:
+                spend(RANDOM_STEP, self.length)
                 return outcome == _FAILED

@@ -70,6 +70,11 @@ class Search(ABC):
         return False
 
     @property
+    def is_between_milestones(self) -> bool:
+        """Whether the clock has ended the last slice. At a milestone, the search is the same on every machine."""
+        return False
+
+    @property
     def is_out_of_numbers(self) -> bool:
         """Whether OUT_OF_MEMORY means that state numbers have run out."""
         return False

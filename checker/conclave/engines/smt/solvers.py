@@ -9,7 +9,7 @@ signal that arrives between two queries.
 
 import os
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import cache
 from typing import Any, TypeVar
@@ -19,6 +19,7 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.locks import ForkSafeLock
 from conclave.base.waiting import Threads, await_result
+from conclave.base.work import SOLVER_QUERY, SOLVER_STEP, is_metered, spend
 
 T = TypeVar("T")
 
@@ -107,7 +108,27 @@ def check(solver: Any, *assumptions: Any) -> Any:
     Raise ``GaveUp`` when a deadline passes, and ``Interrupted`` or ``KeyboardInterrupt`` on Ctrl-C.
     """
     solver.set("ctrl_c", False)
-    return stoppable(lambda: solver.check(*assumptions), solver.interrupt)
+    with _charging_steps(solver) if is_metered() else nullcontext():
+        return stoppable(lambda: solver.check(*assumptions), solver.interrupt)
+
+
+@contextmanager
+def _charging_steps(solver: Any) -> Iterator[None]:
+    """Charge a query. Its steps vary with earlier queries, so only whole batches count, which few queries fill."""
+    batch = 500_000
+    before = steps_of(solver)
+    yield
+    spend(SOLVER_QUERY)
+    steps = (steps_of(solver) - before) % 2**32  # the counter may wrap around
+    spend(SOLVER_STEP, steps // batch * batch)
+
+
+def steps_of(solver: Any) -> int:
+    """Return the count of Z3 that ``rlimit`` bounds."""
+    with session():
+        statistics = solver.statistics()
+        has_count = "rlimit count" in statistics.keys()  # noqa: SIM118
+        return int(statistics.get_key_value("rlimit count")) if has_count else 0
 
 
 def stoppable(work: Callable[[], T], stop: Callable[[], object]) -> T:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from conclave.base.work import TIMED_EVENT, spend
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.restored_runs import FullLink
@@ -54,6 +55,7 @@ def random_walk(search: ZoneSearch, model: Model, seed: int) -> list[Visit]:
     # A walk ends if obsolete messages need more room or hold a counter back, or if a gap has another width.
     with suppress(FullLink, NoConcreteRun, Undecided):
         for _ in range(walk.length):
+            spend(TIMED_EVENT)  # for the automaton, beside the concrete run
             walk.advance()
     return walk.visits
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.work import TIMED_EVENT, spend
 from conclave.engines.search.real_numbers import endless_rounds, step_in
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
@@ -86,6 +87,7 @@ class ConcreteRun:
         """Extend the run by the delay and the step of each event."""
         for delay, edge in events:
             check_deadlines()
+            spend(TIMED_EVENT)
             self._wait(delay)
             if edge is not None:
                 move = self._space.automaton.moves[self.labels[edge.label]]

@@ -8,6 +8,7 @@ from typing import Self
 import numpy as np
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.work import STORED_ZONE, ZONE_COMPARISON, spend
 from conclave.engines.liveness.graph.csr import BoolArray, Int64Array
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones.automaton import Kind
@@ -107,7 +108,11 @@ class ZoneSearch:
         goes_on = True
         while goes_on and not self.has_failed:
             check_deadlines()
+            work_before = self.fields.work
+            stored_before = self.fields.stored
             goes_on = bool(self.space.kernels.expand_zones(self.fields, _SLICE))
+            spend(ZONE_COMPARISON, self.fields.work - work_before)
+            spend(STORED_ZONE, max(self.fields.stored - stored_before, 0))
             if self.space.fields.obstacle == FULL:
                 raise MemoryError
             if self.space.fields.obstacle == TOO_MANY_CLOCKS:

@@ -18,6 +18,7 @@ from operator import is_
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelMistake, Position
+from conclave.base.work import COMPILED_NODE, spend
 from conclave.language.data.types import CounterType, FifoLeaf, ScalarLeaf
 from conclave.semantics.compiler.access_log import Access, AccessLog
 from conclave.semantics.compiler.conversion import choose
@@ -72,6 +73,7 @@ class Cells:
         """Add some evaluated nodes to the meter, and the expressions that were built since the last call."""
         built = self.terms.size - self._counted_terms
         self._counted_terms += built
+        spend(COMPILED_NODE, nodes + built)
         self.meter.add(nodes + built)
 
     def read(self, number: int, used: set[int]) -> Expr:

@@ -11,6 +11,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
+from conclave.base.work import INTERPRETED_STEP, spend
 from conclave.language.classes.bound_rules import after_fault
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
@@ -168,6 +169,7 @@ class Interpreter:
 
     def _attempt(self, state: State, step: Step, code: Instrumentation) -> tuple[Exception | None, Exception | None]:
         """Execute a step, and return its first problem and the exception that ended it."""
+        spend(INTERPRETED_STEP)
         self._load(state)
         sent_messages(self.model).clear()
         last: Exception | None = None

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.stopwatch import COMPILATION, activity
+from conclave.base.work import ASSEMBLY_LINE, spend
 from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.executable import ExecutableSystem
@@ -100,8 +101,11 @@ class NativeSystem(ExecutableSystem):
             self._probes.finish()
 
         self.assembly = module.text()
+        lines = self.assembly.count("\n")
+        spend(ASSEMBLY_LINE, lines)
+        check_deadlines()  # the wait for LLVM polls only on a slow machine
         if optimized is None:
-            optimized = self.assembly.count("\n") <= MAX_EAGER_LINES
+            optimized = lines <= MAX_EAGER_LINES
         self.is_optimized = optimized
         self._initial_code = JitModule(self.assembly, self.is_optimized)
         self._code: JitModule | SubprocessJitModule = self._initial_code

@@ -31,7 +31,7 @@ _GRAPH_SECONDS_PER_STATE = 1.5e-6
 """Temporal properties take about this many times as long as the search, but no longer for a model with slow steps."""
 _MAX_STATE_BYTES = 25
 """Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
-_SPECULATION_SHARE = 0.25
+SPECULATION_SHARE = 0.25
 """The share of its expected time by which speculative work may delay a search."""
 SLOWDOWN = 1 / 3
 """Seconds that the explorer loses for each second in which another process shares its cores."""
@@ -64,7 +64,7 @@ class Budget:
         """The seconds of delay that speculation may still cause. If the states will not fit, it is the only hope."""
         if self.explorer is None:
             return 0.0
-        return _SPECULATION_SHARE * self.explorer.expected_seconds - self.spent if self.explorer.will_fit else math.inf
+        return SPECULATION_SHARE * self.explorer.expected_seconds - self.spent if self.explorer.will_fit else math.inf
 
 
 def rough_growth(progress: Progress) -> float:

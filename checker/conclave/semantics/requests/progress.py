@@ -39,6 +39,8 @@ class Progress:
     """What ``states`` counts."""
     has_all_states: bool = False
     """Whether the search is complete, so that this report is about building the state graph."""
+    is_between_milestones: bool = False
+    """Whether the counts depend on the speed of the machine, so that no verdict may depend on them."""
     activity: str = ""
     """The current activity of an engine that counts no states."""
     left_out: frozenset[str] = frozenset()

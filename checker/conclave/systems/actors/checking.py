@@ -20,6 +20,7 @@ from types import FrameType
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible, note_interrupt
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
+from conclave.base.work import is_metered
 from conclave.checking.timing.common_start import assumed_start
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
@@ -76,6 +77,8 @@ class ActorCheck:
             search = partial(self._search, engine=engine)
         reject_unsupported(request, engine)
         request = withholding_untested_results(request)
+        if is_metered():  # the work of a step depends on the history by which some thread first reaches its state
+            request = replace(request, threads=1)
 
         model = request.model
         assert isinstance(model, ActorSystem)

@@ -19,6 +19,7 @@ from itertools import dropwhile
 from typing import Any, ClassVar, NamedTuple
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.base.work import ACTOR_MOVE, SNAPSHOT_VALUE, spend
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.systems.actors.actor import Actor, election_view, overrides, state_of
@@ -336,6 +337,7 @@ class Behavior:
 
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
+        spend(ACTOR_MOVE)
         failure = None
         lines: list[str] = []
         is_within = True
@@ -420,6 +422,7 @@ class Behavior:
 
     def repeat(self, local: LocalState, process: CheckedProcess, moves: Sequence[ActorMove]) -> None:
         """Take moves again that have led to ``local``."""
+        spend(ACTOR_MOVE, len(moves))
         try:
             for move in moves:
                 self.work += 10
@@ -497,6 +500,7 @@ class Behavior:
             raise self._unreadable_error(process, error) from None
         finally:
             self.work += snapshot.size
+            spend(SNAPSHOT_VALUE, snapshot.size)
 
     def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
         work = self.work

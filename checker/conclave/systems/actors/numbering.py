@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.errors import ModelMistake
+from conclave.base.work import is_work_spent
 from conclave.systems.actors.actor import overrides
 from conclave.systems.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.systems.actors.process import ActorEvent, EventKind, InternedMessage
@@ -295,6 +296,8 @@ class Numbering:
         self._needs = replace(self._needs, watched=self._needs.watched | watched)
 
     def exceeds_limits(self, local: LocalState) -> bool:
+        if is_work_spent():  # with slow steps, the next milestone of the search is far away
+            return True
         if self.deadline is not None:
             return self.deadline.is_over
         factor = _BOUNDED_FACTOR if self.behavior.config.has_bound(local.me) else 1

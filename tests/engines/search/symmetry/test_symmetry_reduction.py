@@ -53,8 +53,6 @@ def test_slow_detection_is_retried_only_with_more_time(factor, is_retried, at_on
 
     monkeypatch.setattr(SymmetryProver, "is_symmetry", is_symmetry)
     monkeypatch.setattr(symmetry_reduction, "RETRY_FACTOR", factor)
-    monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-3)
-    monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-3)
     assert isinstance(search_of(ChangRoberts(n=6)), MemorySearch)
     assert (len(asked) > 1) == is_retried
 
@@ -121,8 +119,7 @@ def test_none_and_the_first_value_are_distinguished():
 @pytest.mark.parametrize(("free", "kind"), [(10**12, QuotientSearch), (0, MemorySearch)])
 def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypatch):
     monkeypatch.setattr(quotient_search, "FREE_PERMUTATIONS", free)
-    monkeypatch.setattr("conclave.engines.search.exploration._SLICE", 1e-4)
-    monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-4)
+    monkeypatch.setattr(memory_search, "FIRST_MILESTONE", 1)
     found = explore(Request(Pairs(), memory=256 << 20), may_reduce=True).search
     assert isinstance(found, kind) and found.states == 764
 

@@ -55,6 +55,8 @@ class UnboundedFirst:
 
     def _watch(self, progress: Progress) -> None:
         self._request.report_progress(progress)
+        if progress.is_between_milestones:
+            return
         if progress.states > self._large and not progress.violated and not progress.has_all_states:
             self._try_copy()
 
@@ -91,7 +93,7 @@ class UnboundedFirst:
             self._unbounded = found  # the look beyond the horizon need not search the copy again
 
     def _watch_copy(self, progress: Progress) -> None:
-        if progress.violated:
+        if progress.violated and not progress.is_between_milestones:
             self._unbounded_search.abandon("a violation needs the bounded model")
         self._request.report_progress(progress)
 

@@ -16,7 +16,7 @@ from conclave.checking.verdicts.states import violation_verdict
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.engines.bdd.forking import iterate_apart
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.engines.search.exploration import Exploration
+from conclave.engines.search.exploration import Exploration, transition_words
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
@@ -40,8 +40,6 @@ _LONG_SEARCH = 12_000_000
 """Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine
 code, and name a horizon that they may not reach. If it is higher, ``benchmarks.commands five-nodes`` slows down."""
 
-_COST_OF_GAPS = 6
-"""A step takes longer with saturated gaps, and each old message adds a gap."""
 _MANY_LINKS = 7
 """With fewer links, as three nodes have, idle messages stay. Skipping them as well saves a quarter of the states of
 ``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
@@ -52,7 +50,7 @@ _MIN_SHARE = 0.2
 
 
 class DroppingCheck:
-    """``check`` is the explorer. It takes a request, a ``system`` or None, and ``on_slice``."""
+    """``check`` is the explorer. It takes a request, a ``system`` or None, and ``on_milestone``."""
 
     def __init__(self, request: Request, check: Callable[..., Run]) -> None:
         self._request = reporting_once(request)
@@ -65,7 +63,7 @@ class DroppingCheck:
 
     def run(self, system: TransitionSystem | None) -> Run:
         with self._full_search:
-            return self._check(self._request, system=system, on_slice=self._restart_if_long)
+            return self._check(self._request, system=system, on_milestone=self._restart_if_long)
 
         result = logged_search(EXPLORER, self._check_reduced, self._request)
         return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
@@ -73,9 +71,7 @@ class DroppingCheck:
     def _restart_if_long(self, exploration: Exploration) -> None:
         budget = self._request.budget
         search = exploration.search
-        work = exploration.all_in_memory.transitions * exploration.native.words
-        if exploration.system.gaps is not None:
-            work *= _COST_OF_GAPS
+        work = exploration.all_in_memory.transitions * transition_words(exploration.native)
         is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
         if self._has_tried or not is_long or search.is_resizing:
             return

@@ -132,7 +132,7 @@ class ExplorerEngine(Engine):
         meter: Meter | None = None,
         tabled: TabledSystem | None = None,
         system: TransitionSystem | None = None,
-        on_slice: Callable[[Exploration], None] | None = None,
+        on_milestone: Callable[[Exploration], None] | None = None,
     ) -> Run:
         from conclave.semantics.frontend.class_body import unchecked_predicates
 
@@ -143,7 +143,7 @@ class ExplorerEngine(Engine):
             request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
 
         try:
-            exploration = _explore(request, meter, tabled, system, on_slice)
+            exploration = _explore(request, meter, tabled, system, on_milestone)
         except NoProcessor as problem:
             return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
         except GaveUp as problem:
@@ -183,7 +183,7 @@ def _explore(
     meter: Meter | None,
     tabled: TabledSystem | None,
     system: TransitionSystem | None,
-    on_slice: Callable[[Exploration], None] | None,
+    on_milestone: Callable[[Exploration], None] | None,
 ) -> Exploration:
     """Search as far as the request needs, and report each violation as soon as it is found."""
     from conclave.checking.verdicts.states import violation_verdict
@@ -210,7 +210,7 @@ def _explore(
         system=system,
         meter=meter,
         tabled=tabled,
-        on_slice=on_slice,
+        on_milestone=on_milestone,
     )
     request.budget.expected_states = max(request.budget.expected_states, exploration.search.states)
     return exploration

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
+from conclave.base.work import GRAPH_EDGE, is_metered, spend
 from conclave.checking.asking.spurious import unless_spurious
 from conclave.checking.asking.unknown import SMALLER, stop_with_remedy
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
@@ -72,6 +73,7 @@ class _GraphAnalysis:
         """Decide as much as the limits allow, and record what stopped the rest."""
         try:
             if not self._stopped:
+                self._pay_for_graph()
                 self._obtain_full_search()
             if not self._stopped:
                 self._analyze_full_graph()
@@ -109,6 +111,13 @@ class _GraphAnalysis:
             notes=tuple(notes),
             interrupted=self._interrupted,
         )
+
+    def _pay_for_graph(self) -> None:
+        """Charge the analysis beforehand, so that one which the budget cannot afford does not begin."""
+        if is_metered():
+            passes = 1 + len(self._temporal)
+            spend(GRAPH_EDGE, passes * self._exploration.all_in_memory.transitions)
+            self._exploration.request.deadline.check_time()
 
     def _obtain_full_search(self) -> None:
         """Search again if the graph needs states that symmetry has merged, or that other machines hold."""

@@ -11,6 +11,7 @@ No parent is stored with a state. ``path`` finds it by expanding again the few s
 from __future__ import annotations
 
 import ctypes
+import sys
 import time
 from abc import abstractmethod
 from bisect import bisect_right
@@ -26,6 +27,7 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
 from conclave.base.thresholds import threshold
+from conclave.base.work import SUCCESSOR_WORD, spend
 from conclave.engines.search.memory.allocation import release, reserve
 from conclave.engines.search.memory.checks import PropertyChecks
 from conclave.engines.search.memory.growth import Maintenance, ensure_capacity, rehash, reshape, run_to_end
@@ -79,6 +81,10 @@ WASTE = 2
 SLEEP_SETS_AFTER = 2_000
 """Transitions after which it pays to compute sleep sets."""
 
+FIRST_MILESTONE = 20_000
+_MILESTONE_GROWTH = 1.15
+"""Milestones are the ends of the rounds in which the transitions pass that number, or have grown by this factor."""
+
 _STATUS_BY_REASON = {
     structs.FINISHED: SearchStatus.DONE,
     structs.FAILED: SearchStatus.MODEL_ERROR,
@@ -117,11 +123,13 @@ class MemorySearch(RandomAccessSearch):
     footprints: returns the footprints for sleep sets. It is called only if the search grows large, and affects no
         result.
     for_graph: log the transitions, until the log is full or memory runs low.
+    transition_words: the work of a transition. With it, ``advance`` also returns at each milestone, and charges there.
 
     Raises ``MemoryError`` if the initial states do not fit.
     """
 
     is_out_of_numbers = False
+    is_between_milestones = False
     log: EdgeLog | None = None
     """The transitions so far, if they are logged."""
 
@@ -133,6 +141,7 @@ class MemorySearch(RandomAccessSearch):
         threads: int | None = None,
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         for_graph: bool = False,
+        transition_words: int = 0,
     ) -> None:
         from conclave.semantics.native.kernels.load_kernels import load_kernels
 
@@ -152,6 +161,10 @@ class MemorySearch(RandomAccessSearch):
         self._status = SearchStatus.RUNNING
         self._rate = 1e6  # transitions per second; a guess until the first slice is measured
         self._numbering: Numbering | None = None
+
+        self.transition_words = transition_words
+        self._milestone = threshold(FIRST_MILESTONE, low=100) if transition_words else sys.maxsize
+        self._charged = 0
 
         self.tree = CompressionTree(self.kernels, default_shape(words), self.limit)
         self._max_nodes = max(MAX_TUNED_NODES, self.tree.shape.nodes)
@@ -185,7 +198,9 @@ class MemorySearch(RandomAccessSearch):
     def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds``, without holding the GIL, and return the status."""
         end = time.perf_counter() + seconds
-        while self._status is SearchStatus.RUNNING:
+        self.is_between_milestones = self.transition_words > 0
+        milestone = self._milestone
+        while self._milestone == milestone and self._status is SearchStatus.RUNNING:
             start = time.perf_counter()
             if start >= end:
                 break
@@ -485,12 +500,15 @@ class MemorySearch(RandomAccessSearch):
         before = self.transitions
         is_early = before < threshold(SLEEP_SETS_AFTER, low=0)
         # Skipping edges saves less than the log does, which spares the graph a second expansion.
-        if self._footprints is not None and not is_early and self.log is None:
+        # Sleep sets change where rounds end, and within a round, the clock and the threads decide where it pauses.
+        if self._footprints is not None and not is_early and self.log is None and self._has_ended_round():
             self._enable_sleep_sets(self._footprints())
 
         # The kernels count transitions, so the measured rate turns the time into a budget.
         budget = before + threshold(max(1000, int(self._rate * min(_SLICE, end - start))), low=100)
-        self.control.budget = min(budget, SLEEP_SETS_AFTER) if self._footprints is not None and is_early else budget
+        budget = min(budget, self._milestone)
+        awaits_sleep_sets = self._footprints is not None and (is_early or self.log is None)
+        self.control.budget = min(budget, SLEEP_SETS_AFTER) if awaits_sleep_sets else budget
         reason = self._run_kernels()
         if reason == structs.PAUSED:
             self._rate = (self.transitions - before + 1) / max(time.perf_counter() - start, 1e-6)
@@ -501,6 +519,20 @@ class MemorySearch(RandomAccessSearch):
             release(shard.skips, self.skip_bytes * shard.released, self.skip_bytes * shard.fields.expanded)
             shard.released = shard.fields.expanded
         self._handle_return(reason)
+
+        is_between_rounds = reason == structs.PAUSED and self._has_ended_round()
+        is_over = self._status is not SearchStatus.RUNNING
+        if self.transition_words and (is_over or (is_between_rounds and self.transitions >= self._milestone)):
+            self._pass_milestone()
+
+    def _has_ended_round(self) -> bool:
+        return all(shard.fields.begin == shard.fields.expanded for shard in self.shards)
+
+    def _pass_milestone(self) -> None:
+        spend(SUCCESSOR_WORD, (self.transitions - self._charged) * self.transition_words)
+        self._charged = self.transitions
+        self._milestone = int(_MILESTONE_GROWTH * self.transitions) + 1
+        self.is_between_milestones = False
 
     def _continue_maintenance(self, task: Maintenance, end: float) -> None:
         """Run ``task`` until the time ``end``. If an interrupt abandons it, it restarts when it is next needed."""

@@ -112,6 +112,10 @@ class QuotientSearch(RandomAccessSearch):
         return self.quotient.is_resizing
 
     @property
+    def is_between_milestones(self) -> bool:
+        return self.quotient.is_between_milestones
+
+    @property
     def is_out_of_numbers(self) -> bool:
         return self.quotient.is_out_of_numbers
 

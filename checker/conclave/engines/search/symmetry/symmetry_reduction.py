@@ -1,24 +1,26 @@
 """Looks for symmetry once a search grows long and, if it finds any, restarts the search on the quotient.
 
-Sampled states refute most permutations, and the others need a proof. An attempt has a time limit in proportion to the
-check so far, and is repeated if the search lasts. Each search proves its own symmetries, since its sizes may differ.
+Sampled states refute most permutations, and the others need a proof. An attempt has a budget in proportion to the
+work so far, and is repeated if the search lasts. Each search proves its own symmetries, since its sizes may differ.
+All this happens at milestones, and seconds are nominal (``base/work.py``), so every machine restarts at the same point.
 """
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
+from conclave.base.deadline import GaveUp, Interrupted, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
+from conclave.base.work import RENAMED_TERM, SUCCESSOR_WORD, Allowance, spend, spending
 from conclave.engines.search.memory.memory_search import MemorySearch, RandomAccessSearch
 from conclave.language.data.domains import Domain
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.requests.forecast import rough_growth
+from conclave.semantics.requests.forecast import SPECULATION_SHARE, rough_growth
+from conclave.semantics.requests.progress import Progress
 from conclave.semantics.transitions.expr import subterms
 
 if TYPE_CHECKING:
@@ -36,15 +38,23 @@ _USUAL_WORDS = 2
 _EARLY_FACTOR = 10
 """Reduced steps and steps with a clock are slower still."""
 
+_COST_OF_RENAMING = 2
+"""A transition takes so many times as long if its successor is replaced by a representative."""
+
 _WORTHWHILE_FACTOR = 3
 """Without a state graph, a search that seems to end within this many times as many is faster than the detection."""
 
+_TAIL_FACTOR = 3
+"""A search slows down as it outgrows the caches, and its state graph may follow."""
+
 MIN_DETECTION_SECONDS = 0.2
-"""An attempt has this long, or more from the budget of speculation, but not much more than the search so far."""
+"""An attempt has this long, or a share of the expected search, but not much more than the work so far."""
 _AMPLE_SECONDS = 60.0
 """Enough for the proof of any small model."""
 PROOF_SECONDS_PER_TERM = 6e-5
 """Twice the usual time of a proof, per subexpression and node. No attempt starts with less."""
+_COMPILE_SECONDS_PER_TERM = 1e-4
+"""Estimates the work before the search."""
 RETRY_FACTOR = 3
 """After an attempt has run out of time, the next one waits until it can have this many times as long."""
 
@@ -71,7 +81,6 @@ class SymmetryReduction:
         self._for_graph = for_graph
 
         self._should_detect = True
-        self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
 
         self._has_clock = timing_of(native.system.model).has_durations
@@ -86,13 +95,17 @@ class SymmetryReduction:
         self.current: RandomAccessSearch = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
+        if not self.current.is_between_milestones:
+            self._choose_search()
+        return self.current.advance(seconds)
+
+    def _choose_search(self) -> None:
         if self._should_detect and self._is_long():
             self._detect_if_affordable()
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
             self.current = self._reduced.before or self._new_search()
             self._reduced = None
             self.current.replace_code(self._problem.step, self._problem.check)
-        return self.current.advance(seconds)
 
     def replace_code(self, step: int, check: int) -> None:
         self._problem = replace(self._problem, step=step, check=check)
@@ -101,10 +114,20 @@ class SymmetryReduction:
     def _is_long(self) -> bool:
         least = threshold(self._detect_after, low=0)
         transitions = self.current.transitions
-        progress = self._request.budget.explorer
-        if transitions < least or self._for_graph or progress is None:
+        if transitions < least or self._for_graph:
             return transitions >= least
-        return transitions * rough_growth(progress) >= _WORTHWHILE_FACTOR * least
+        return transitions * self._growth() >= _WORTHWHILE_FACTOR * least
+
+    def _growth(self) -> float:
+        return rough_growth(Progress("", states=self.current.states, frontier=self.current.frontier))
+
+    def _affordable_seconds(self) -> float:
+        """Return the budget of an attempt."""
+        searched = SUCCESSOR_WORD.seconds(self.current.transitions * self.current.all_in_memory.transition_words)
+        earned = RETRY_FACTOR * (searched + _COMPILE_SECONDS_PER_TERM * self._terms)
+        if not self._has_clock:  # else other engines rarely decide the model, so the proof is the best hope
+            earned = min(earned, SPECULATION_SHARE * _TAIL_FACTOR * searched * self._growth() - self._spent)
+        return max(earned, threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS))
 
     @cached_property
     def _terms(self) -> int:
@@ -123,22 +146,17 @@ class SymmetryReduction:
             return
 
         nodes = node.resolve(model.parameters, model).size
-        least = threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS)
-        if self._has_clock:  # other engines rarely decide such a model, so the proof does not wait for their budget
-            least = max(least, RETRY_FACTOR * (started - self._spent))
-        limit = max(least, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
-        # The estimate is in processor time. By the clock, a busy machine would start a long proof for a short search.
-        earned = max(least, RETRY_FACTOR * (time.thread_time() - self._started))
+        limit = self._affordable_seconds()
         needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
-        if needed > min(limit, earned) or limit < RETRY_FACTOR * self._last_limit:
+        if needed > limit or limit < RETRY_FACTOR * self._last_limit:
             return
 
         self._should_detect = False
         self._last_limit = limit
-        if deadline.remaining is not None:
-            limit = min(limit, deadline.remaining / 2)  # leaves time to report
+        allowance = Allowance(limit)
+        time_limit = None if deadline.remaining is None else deadline.remaining / 2  # leaves time to report
         try:
-            with interruptible(Deadline(limit)):
+            with spending(allowance, time_limit) as attempt, interruptible(attempt):
                 self._reduced = self._quotient(node, nodes)
             self.current = self._reduced or self.current
         except Interrupted:
@@ -148,9 +166,8 @@ class SymmetryReduction:
         except MemoryError:  # continue without reduction
             pass
 
-        cost = deadline.elapsed - started
-        self._spent += cost
-        budget.spent += cost
+        self._spent += allowance.spent
+        budget.spent += deadline.elapsed - started
 
     @activity(REDUCTIONS)
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
@@ -175,6 +192,8 @@ class SymmetryReduction:
 
         def is_symmetry(permutation: Permutation) -> bool:
             known[asked, permutation] = prover.is_symmetry(permutation)
+            if known[asked, permutation]:  # most others are refuted by a sample
+                spend(RENAMED_TERM, self._terms)
             return known[asked, permutation]
 
         prover = SymmetryProver(system, node, is_refuted)
@@ -195,7 +214,15 @@ class SymmetryReduction:
             initial=np.unique(symmetry.canonicalize(self._problem.initial)[0], axis=0),
         )
 
-        search = MemorySearch(problem, request.memory, self._decided_after, request.threads, for_graph=self._for_graph)
+        words = self.current.all_in_memory.transition_words * _COST_OF_RENAMING
+        search = MemorySearch(
+            problem,
+            request.memory,
+            self._decided_after,
+            request.threads,
+            for_graph=self._for_graph,
+            transition_words=words,
+        )
         return QuotientSearch(symmetry, prover, search, self._problem.initial, self._search_to_keep())
 
     def _search_to_keep(self) -> MemorySearch | None:
